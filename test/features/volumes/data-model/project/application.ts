@@ -32,7 +32,7 @@ const STAYS_GREEN = "the status is green while a task lacks the newest writes";
 export class Application {
   /** While this is true, the operator accepts whatever data a task has. */
   acceptsAny = false;
-  /** True once the label `skep.volume=shared` has said that several may write. */
+  /** True once a yes or the label `skep.volume=shared` has said that several may write. */
   allowsWriters = false;
   /** True if a host that no manager heard had the data at the first deploy. Only the status can tell. */
   isUnforeseeable = false;

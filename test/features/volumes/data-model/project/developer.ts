@@ -51,6 +51,7 @@ export const ACCEPTING_LABELS = [
   ["skep.volume", "anywhere"],
   ["skep.image-volumes", "discard"],
 ] as const;
+const ASKING: readonly Client[] = ["service", "page"];
 const ACCEPTS = /volume (use|forget)|accept-data/;
 const HARMLESS = /--availability|service update -d --force|service scale -d \S+=0/;
 
@@ -165,6 +166,9 @@ export class Developer extends Operator {
       for (const line of commands) await this.type(line);
       return deploy(this, request);
     };
+    // These clients ask before they add a second writer, and a yes is the answer.
+    const addsWriter = !prune && file.service !== this.file.service && ASKING.includes(client);
+    this.application.allowsWriters ||= addsWriter && this.saysYes;
     const { exitCode, text } = await this.#guarded(send, sendsWholeStack(client) || !prune);
     if (exitCode !== 0 && isHarmless)
       this.cluster.ledger.violate("refusals", "an unchanged deploy is refused", text);
