@@ -25,8 +25,9 @@ import {
 } from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
 import { maySplit } from "./splits.ts";
-import { isDatabase } from "./twins.ts";
+import { isDatabase, stackOf } from "./twins.ts";
 import { contentText } from "./words.ts";
+import { otherWriterOf } from "./writers.ts";
 
 /** Data that all replicas would write. */
 interface CommonData {
@@ -34,6 +35,8 @@ interface CommonData {
   readonly home: VolumeHome | undefined;
   /** With `skep.volume=anywhere`, each replica would write its node's folder. */
   readonly isPlainFolder?: boolean;
+  /** The service is new, and these are the data of its twin's only replica. */
+  readonly isTakenOver?: boolean;
 }
 
 /** Returns the home at which a task has written a named volume. */
@@ -69,14 +72,16 @@ export function hadOneWriter(
   return earlier.length + records.length > 0 || (home !== undefined && !isInStack(spec));
 }
 
-export function replicaWriters(scene: Scene, { before, after }: MountChange): MountVerdict[] {
+export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[] {
   const { tx, contentOf } = scene;
+  const { before, after } = change;
   const { spec } = after;
   if (isPerNode(spec) || hasOneTask(spec) || allowsSeveralWriters(spec)) return [];
   const service = spec.Name ?? "";
   return writtenBy(after).flatMap((place): MountVerdict | never[] => {
-    const data = commonDataAt(tx, after, place);
-    if (!data || !hadOneWriter(tx, before, after, place, data.home)) return [];
+    const data = commonDataAt(scene, change, place);
+    if (!data || !(data.isTakenOver || hadOneWriter(tx, before, after, place, data.home)))
+      return [];
     const { home, isPlainFolder } = data;
     const name = home?.id ?? place.name;
     // The state keeps the look to the storage itself.
@@ -94,7 +99,8 @@ export function replicaWriters(scene: Scene, { before, after }: MountChange): Mo
   });
 }
 
-function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData | undefined {
+function commonDataAt(scene: Scene, change: MountChange, place: Storage): CommonData | undefined {
+  const [{ tx }, { after: service }] = [scene, change];
   const { spec } = service;
   const { local, name, device } = place;
   if (local?.perSlot || device?.includes("{{")) return undefined;
@@ -105,7 +111,7 @@ function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData 
   // Such a record says that the service had several replicas before it had none.
   if (ownRecords(tx, service).some(({ state }) => state === "spread" || state === "split"))
     return undefined;
-  const folder = followedFolder(tx, service, place);
+  const folder = followedFolder(tx, service, place) ?? twinsFolder(scene, change, place);
   if (folder !== undefined) {
     const isApart = spec.TaskTemplate?.Placement?.MaxReplicas === 1;
     return isApart && maySplit(tx, service, place) ? undefined : folder;
@@ -113,6 +119,16 @@ function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData 
   // A share is there to be written from several nodes, so only a known database is refused.
   const isScratch = !mayTie(spec, device ?? name, service.files !== undefined);
   return isDatabase(spec) && !isScratch ? { home: undefined } : undefined;
+}
+
+/** A renamed service has no home of its own for a plain folder before its first task. */
+function twinsFolder(scene: Scene, change: MountChange, place: Storage): CommonData | undefined {
+  const { spec } = change.after;
+  const twin =
+    place.local?.folder?.isPlain && isInStack(spec) && otherWriterOf(scene, change, place);
+  if (!twin || stackOf(twin.other.spec) !== stackOf(spec)) return undefined;
+  const folder = followedFolder(scene.tx, twin.other, place);
+  return folder && { ...folder, isTakenOver: !change.before && hasOneTask(twin.other.spec) };
 }
 
 /** Replicas follow a local folder to its home, where Swarm would have spread them. */

@@ -206,6 +206,17 @@ describe("the check of mounts", () => {
     await expect(cluster.update("db", other)).rejects.toThrow(`folder ${PATH} on host-${first}`);
   });
 
+  test("refuses replicas for a renamed service, which would not follow the old one's folder", async () => {
+    const inStack = (more = {}) => ({ Labels: { "com.docker.stack.namespace": "shop", ...more } });
+    const { cluster } = await withData({ spec: inStack() });
+    const create = (name, spec) => cluster.create(name, mounting([bind()], spec));
+    const refusal = /2 replicas would write the folder \/srv\/pg .*=anywhere/;
+    await expect(create("pg", { ...inStack(), ...replicas(2) })).rejects.toThrow(refusal);
+    await create("pg", inStack());
+    await expect(cluster.scale("pg", 2)).rejects.toThrow(refusal);
+    await create("each", { ...inStack({ "skep.volume": "anywhere" }), ...replicas(2) });
+  });
+
   test("lets a bind mount share a bound volume's folder until that holds data", async () => {
     const { cluster, first } = await withDb({ mount: boundVolume() });
     await cluster.create("twin", mounting([bind()]));

@@ -150,6 +150,14 @@ test("a renamed service does not start beside its old self on a forgotten volume
   await playProject("docker-volume: destroy home 9, rename-service home 6, forget a 2");
 });
 
+test("a renamed service gets no replicas that would start on empty folders", async () => {
+  await playProject("docker-path: rename-service c 4, destroy home 3, scale home 8, up");
+});
+
+test("a yes lets skep service add a second writer", async () => {
+  await playProject("service-path: yes, rename-service a 8");
+});
+
 test("the status tells of Compose's volume on a host that was off during the first deploy", async () => {
   const { problems } = await playProject("up-after-compose: off home, up, on c");
   expect(problems).toEqual(["left-data"]);
