@@ -14,6 +14,7 @@ import {
 } from "../../../../shared/domain/specs/interpolation.ts";
 import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
 import type { RollbackCheck } from "../../../api/feature.ts";
 import type { FileId } from "../../../control/file-versions.ts";
 import { specsInUse } from "../../../protections/rotated-secrets.ts";
@@ -23,19 +24,27 @@ import { historyOfStack, type StackHistory } from "../versions.ts";
 import { differingNames, someNames, valuesOf } from "./record.ts";
 import { entryValue, namesOfEntry, takes } from "./uses.ts";
 
+interface EarlierValue {
+  readonly name: string;
+  /** Undefined if the variable was not set. */
+  readonly value: string | undefined;
+}
+
 /** A rollback may undo the service's last change. It asks before it goes further past `skep env`. */
 export const checkEarlierValues: RollbackCheck = (tx, spec, stored, guard) => {
   const stack = stackOf(stored);
   if (stack === undefined || !tx.get("stackVariables", stack)) return { doubts: [], notes: [] };
   const history = historyOfStack(tx, stack);
-  const names = earlierValuesIn(tx, history, spec);
+  const earlier = earlierValuesIn(tx, history, spec);
   const recent = [stored.previousSpec, ...specsInUse(tx, stored)].flatMap((one) =>
     one === undefined ? [] : earlierValuesIn(tx, history, one),
   );
   const { values = [] } = history.versions.at(-1)?.variables ?? {};
-  const revived = names.filter(
-    (name) => !recent.includes(name) && !values.find((one) => one.name === name)?.isOfDeploy,
-  );
+  const names = [...new Set(earlier.map(({ name }) => name))].sort();
+  const shared = earlier.filter((one) => recent.some((other) => isSame(one, other)));
+  const revived = names
+    .filter((name) => !shared.some((one) => one.name === name))
+    .filter((name) => !values.find((one) => one.name === name)?.isOfDeploy);
   const kept = names.filter((name) => !revived.includes(name));
   const harm = `${nameOf(stored)} would undo a change of the stack's ${someNames(revived)}, whose earlier value may be a key that has leaked`;
   const note =
@@ -47,20 +56,22 @@ export const checkEarlierValues: RollbackCheck = (tx, spec, stored, guard) => {
   };
 };
 
-/** Lists the variables of which the spec has an earlier version's value, and not the last one's. */
+/** Lists the earlier versions' values that the spec has in place of the last one's. It may repeat them. */
 export function earlierValuesIn(
   tx: ReadTx,
   { versions }: StackHistory,
   spec: ServiceSpec,
-): readonly string[] {
+): readonly EarlierValue[] {
   const present = versions.at(-1)?.variables;
   if (present === undefined) return [];
-  const names = versions
+  return versions
     .flatMap(({ variables }) => variables ?? [])
     .flatMap((then) =>
-      differingNames(then.values, present.values).filter((name) => hasValue(tx, spec, then, name)),
-    );
-  return [...new Set(names)].filter((name) => hasValue(tx, spec, present, name) === false).sort();
+      differingNames(then.values, present.values)
+        .filter((name) => hasValue(tx, spec, then, name))
+        .map((name) => ({ name, value: valuesOf(then.values).get(name) })),
+    )
+    .filter(({ name }) => hasValue(tx, spec, present, name) === false);
 }
 
 /** Returns undefined unless the variable is in the spec's environment, secrets or configs. */

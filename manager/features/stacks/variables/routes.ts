@@ -30,7 +30,7 @@ function reportOf(tx: ReadTx, stack: string, hasValues: boolean): VariablesRepor
   );
   const differing = [
     ...differingNames(variables?.values ?? [], record.values),
-    ...services.flatMap(({ spec }) => earlierValuesIn(tx, history, spec)),
+    ...services.flatMap(({ spec }) => earlierValuesIn(tx, history, spec)).map(({ name }) => name),
   ];
   const withUses = (variable: Variable): VariableReport => {
     const UsedBy = users.flatMap(({ name, reaches }) => (reaches(variable.name) ? name : []));

@@ -192,6 +192,14 @@ describe("a service's rollback", () => {
     },
   );
 
+  test.each(["MODE", "KEY"])("asks before it goes back past two sets of %s", async (name) => {
+    const shop = await shopAfterSet({ [name]: "second" });
+    await shop.set({ [name]: "third" });
+    await shop.finish();
+    await expect(shop.toFirst("refuse")).rejects.toThrow(`a change of the stack's ${name},`);
+    await shop.ok("POST", "/skep/v1/services/shop_web/rollback?guard=refuse", { To: 2 });
+  });
+
   test("does not ask about a deploy's own values", async () => {
     const shop = await shopAfterSet({ UNUSED: "1" });
     for (const MODE of ["b", "c"]) {
