@@ -229,7 +229,12 @@ function keepPassword(tx: ReadTx, secret: Secret, users: readonly Service[]): vo
   const hasBackup = [...tx.all("volumeBackup")].some(({ serviceId, last }) => {
     const user = users.find(({ id }) => id === serviceId);
     if (user === undefined || last === undefined || last.endedMs < sinceMs) return false;
-    return namesSecret(tx, specDuring(tx, user, last) ?? user.spec, ["password"], secret);
+    // Only the last backup has a record, so each spec before it may have made one too.
+    const earlier = tx
+      .by("specRevision", "service", user.id)
+      .flatMap(({ meta, spec }) => (meta.createdMs <= last.endedMs ? spec : []));
+    const specs = [specDuring(tx, user, last) ?? user.spec, ...earlier];
+    return specs.some((spec) => namesSecret(tx, spec, ["password"], secret));
   });
   if (!hasBackup) return;
   const harm = `secret '${secret.spec.Name}' may be the only key to a volume's backups`;

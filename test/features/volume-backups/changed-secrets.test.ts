@@ -127,4 +127,7 @@ test("an older secret can be corrected until it has made a backup", async () => 
   expect(set("next", "second")).not.toThrow();
   await backUp();
   expect(set("next", "second")).toThrow("the only key");
+  // The first password still opens the earlier backups, although it has not made the last one.
+  await name("password");
+  expect(set("password", "second")).toThrow("the only key");
 });
