@@ -4,6 +4,7 @@ import { TaskRejected } from "../../../../agent/runtime/runtime.ts";
 import { noticesOf } from "../../../../shared/domain/verdict/notices.ts";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../../test/lib/volume-cluster.ts";
+import { resumeUpdate } from "../../../control/update-actions.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 
 const SECOND_NS = 1e9;
@@ -292,6 +293,30 @@ describe("a failed update", () => {
     await cluster.update("web", image("app:3"));
     await cluster.run(20);
     expect(cluster.news).toEqual(["+ web has paused its update", "- web has paused its update"]);
+  });
+
+  test("advises to resume once the volumes that it waited for have one home", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.add("other", mounting(["y"], on("b")));
+    await cluster.remove("other");
+    await cluster.add("web", mounting(["x"], on("d")));
+    await cluster.update("web", mounting(["x", "y"], on("d")));
+    await cluster.run(40);
+    const cause = expect.stringContaining("different homes");
+    expect(cluster.problems()).toMatchObject([{ kind: "update", cause }]);
+    await cluster.move("y", "d");
+    await cluster.run(40);
+    expect(cluster.problems()).toMatchObject([
+      {
+        cause: expect.stringContaining("are on one node now"),
+        next: { command: "skep update resume web" },
+      },
+    ]);
+    await cluster.store.update((tx) => {
+      resumeUpdate(tx, tx.by("service", "name", "web")[0], { now: cluster.clock.now() });
+    });
+    await cluster.run(40);
+    expect(cluster.problems()).toEqual([]);
   });
 
   test("is a warning for an hour after it has rolled itself back", async () => {

@@ -13,6 +13,7 @@ import {
   type RecentDeploy,
   versionText,
 } from "../../../../shared/domain/verdict/problem.ts";
+import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
@@ -29,6 +30,8 @@ import { rollbackOf } from "../../../orchestrator/next-spec.ts";
 import { changedFields } from "../../../orchestrator/spec-changes.ts";
 import { hasRecovered } from "../../../orchestrator/up-to-date.ts";
 import { nameKey } from "../../../store/schema.ts";
+import { binds } from "../../../volumes/home.ts";
+import { tieFactsOf, trackedVolumesOf } from "../../../volumes/ties.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { causeOf } from "./failure-cause.ts";
 import { type StackOrigin, stackOriginOf } from "./stack-versions.ts";
@@ -64,6 +67,7 @@ export function updateTrouble(
       says: [isBack ? "has paused its rollback" : "has paused its update"],
       needsAction: true,
       next: origin === undefined ? undoUpdate(scene, isBack) : undoDeploy(origin),
+      ...(other === undefined && hasJoinedHomes(scene) && resumeAfterMove(scene)),
     };
   }
   if (!status.state.startsWith("rollback")) return undefined;
@@ -86,6 +90,27 @@ function hasFailedOnlyOnce({ tx, service }: ServiceScene): boolean {
     .by("task", "service", service.id)
     .filter((task) => task.specVersion === service.specVersion);
   return own.filter(({ status }) => status.state === "failed").length <= 1;
+}
+
+/** True if the new task was rejected for its volumes' different homes, and they have one home now. */
+function hasJoinedHomes({ tx, service, tasks: { lastFailure: failure } }: ServiceScene): boolean {
+  if (failure?.specVersion !== service.specVersion) return false;
+  const { reason, taskId } = failure;
+  const obstacle = reason?.kind === "cannot-take-over" ? reason.obstacle : undefined;
+  if (obstacle?.kind !== "split-homes") return false;
+  const homes = trackedVolumesOf(service, tx.get("task", taskId)?.slot ?? 1, tieFactsOf(tx))
+    .filter(({ name }) => obstacle.volumes.includes(shownName(name)))
+    .map(({ name }) => tx.get("volumeHome", name))
+    .filter(binds);
+  const nodeIds = new Set(homes.map(({ nodeId }) => nodeId));
+  return homes.length === obstacle.volumes.length && nodeIds.size === 1;
+}
+
+function resumeAfterMove({ name }: ServiceScene): Pick<Trouble, "cause" | "next"> {
+  return {
+    cause: "Its volumes were on different nodes, and are on one node now.",
+    next: { text: "Continue the update.", command: sh`skep update resume ${name}` },
+  };
 }
 
 function originOf(scene: ServiceScene, version: number): StackOrigin | undefined {
