@@ -6,6 +6,7 @@ import type { ChangeBatch, ReadTx } from "../../../manager/store/types.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { compareTaskStates, isWanted } from "../../../shared/domain/task-state.ts";
+import { hasRun } from "../../../shared/domain/tasks/milestones.ts";
 import { specOf } from "./orchestration.ts";
 import { Violation } from "./violation.ts";
 
@@ -52,12 +53,12 @@ function isOlder(tx: Tx, task: Task, changes: ChangeBatch["changes"]): boolean {
   const isBeside = (one: Task): boolean => (one.slot || one.nodeId) === (task.slot || task.nodeId);
   const next = others.filter(({ specVersion }) => specVersion === service.specVersion);
   // The orchestrator cannot know of a start that is committed with its own decision.
-  const hasRun = (one: Task): boolean => {
+  const runs = (one: Task): boolean => {
     const known = changes.find(({ before }) => before?.id === one.id)?.before ?? one;
     return known.status.state === "running" && one.status.state === "running";
   };
   const isUnproven =
-    !next.some(hasRun) || next.some((one) => isBeside(one) && one.status.state === "rejected");
+    !next.some(runs) || next.some((one) => isBeside(one) && one.status.state === "rejected");
   return state.endsWith("completed") || !isUnproven || !own.some(isBeside);
 }
 
@@ -77,7 +78,7 @@ function isAsked(tx: Tx, task: Task): boolean {
     // A new constraint ends a global task once the new spec has started on another node.
     const hasStarted = (other: Task): boolean =>
       (other.specVersion > task.specVersion || fitsAsItIs(tx, other, service)) &&
-      ["starting", "running", "complete"].includes(other.status.state);
+      (["starting", "complete"].includes(other.status.state) || hasRun(other));
     if (tx.by("task", "service", service.id).some(hasStarted)) return true;
   }
   const templates = [specOf(tx, task), service.spec].map((spec) =>
@@ -86,14 +87,14 @@ function isAsked(tx: Tx, task: Task): boolean {
   return templates[0] !== templates[1] && isRelieved(tx, task);
 }
 
-/** A task stays if only the placement has changed, and its node meets the new constraints. */
+/** True if only the placement has changed, and the task's node meets the new constraints. */
 function fitsAsItIs(tx: Tx, task: Task, { spec }: Service): boolean {
   const node = tx.get("node", task.nodeId);
   const [own, wanted] = [specOf(tx, task), spec].map((one) =>
     JSON.stringify({ ...one?.TaskTemplate, Placement: undefined }),
   );
   const fits = node !== undefined && nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node);
-  return isWanted(task) && own === wanted && fits;
+  return own === wanted && fits;
 }
 
 /** An update ends a task only for another one that is prepared. */
