@@ -237,10 +237,11 @@ export const MIGRATION: Sequences = {
       );
       assert.match(await refused(migrate(stage, "back", "--force")), /is gone from host-3/);
       await stage.host(3).engine("volume", "create", "s_data");
-      assert.match(
-        await refused(migrate(stage, "back", "--force")),
-        /not the one that had the data/,
-      );
+      // It is refused as gone, until the node has told of the new volume.
+      await eventually("the new volume is known", SOON_MS, async () => {
+        const refusal = await refused(migrate(stage, "back", "--force"));
+        return refusal.includes("not the one that had the data");
+      });
       await eventually("the old copy is current again", SOON_MS, () =>
         ok(stage.skep("volume", "use", "s_data", "host-2")),
       );
