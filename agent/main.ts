@@ -1,9 +1,9 @@
 /** The skepd process: its options, its log, its signals and its exit status. */
 
+import "../shared/node/close-inherited-files.ts";
 import { whyNeedsLinux } from "../shared/domain/specs/needs-linux.ts";
 import { SKEP_VERSION } from "../shared/domain/version.ts";
 import { waitForFarServers } from "../shared/node/far-servers.ts";
-import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
 import { createLogger } from "../shared/node/logger.ts";
 import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
@@ -83,7 +83,6 @@ function stopOn(signals: readonly NodeJS.Signals[], logger: Logger, stop: StopDa
 }
 
 async function main(): Promise<void> {
-  if (process.platform === "linux") closeInheritedFiles();
   boundExit();
   const { config, warnings } = configure();
   const logger = createLogger({

@@ -2,6 +2,7 @@
  * The shim: the parent of all process tasks, so that they survive the agent. It logs their output,
  * records their exit, and ends when it has no tasks and no client.
  */
+import "../../../../shared/node/close-inherited-files.ts";
 import {
   closeSync,
   constants,
@@ -15,7 +16,6 @@ import { Socket as NetSocket, type Socket } from "node:net";
 import { constants as os } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { closeInheritedFiles } from "../../../../shared/node/inherited-files.ts";
 import { createServer } from "../../../../shared/node/owned/net.ts";
 import { BRIEF, runProgramSync } from "../../../../shared/node/programs/run.ts";
 import { type StartedProgram, startProgram } from "../../../../shared/node/programs/start.ts";
@@ -309,7 +309,6 @@ function signalNumber(name: string): number {
 function main(): void {
   const root = process.argv[2];
   if (root === undefined) throw new Error("usage: shim FOLDER");
-  closeInheritedFiles();
   // A socket's path is limited to 107 bytes.
   process.chdir(root);
   const shim = new Shim(root);

@@ -1,4 +1,7 @@
-/** Closes inherited files, so that child processes don't get them. */
+/**
+ * Closes inherited files, so that child processes don't get them. It must be a program's first
+ * import: node:tls starts a thread that reads certificates, and opens their files without O_CLOEXEC.
+ */
 import { closeSync, readdirSync, readFileSync } from "node:fs";
 
 const CLOSE_ON_EXEC = 0o2000000;
@@ -8,7 +11,7 @@ const STANDARD_ERROR = 2;
  * Node.js opens its own files with O_CLOEXEC, so the others were inherited. Through one, a task
  * could reach what its user may not. Standard streams stay open.
  */
-export function closeInheritedFiles(): void {
+function closeInheritedFiles(): void {
   for (const name of readdirSync("/proc/self/fd")) {
     const fd = Number(name);
     if (fd <= STANDARD_ERROR) continue;
@@ -25,3 +28,5 @@ function readOptional(path: string): string {
     return "";
   }
 }
+
+if (process.platform === "linux") closeInheritedFiles();
