@@ -218,6 +218,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "tcpdump")).each(Object.keys(WAYS))(
       await eventually("all is well", 120_000, () => job("skep status"));
       await job("skep access listen");
       await job("skep access create vera --role read --stack guestbook -o /root/vera");
+      await job("skep backup schedule --teams");
       await job("skep access hand-over guestbook");
       const { Token } = JSON.parse(await job("skep ui token create --json 2>/dev/null"));
       const headers = { authorization: `Bearer ${Token}` };
