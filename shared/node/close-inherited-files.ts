@@ -1,6 +1,6 @@
 /**
  * Closes inherited files, so that child processes don't get them. It must be a program's first
- * import: node:tls starts a thread that reads certificates, and opens their files without O_CLOEXEC.
+ * import: node:tls starts a thread that reads certificates, and opens them without O_CLOEXEC.
  */
 import { closeSync, readdirSync, readFileSync } from "node:fs";
 
