@@ -100,7 +100,8 @@ export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[
 }
 
 function commonDataAt(scene: Scene, change: MountChange, place: Storage): CommonData | undefined {
-  const [{ tx }, { after: service }] = [scene, change];
+  const { tx } = scene;
+  const service = change.after;
   const { spec } = service;
   const { local, name, device } = place;
   if (local?.perSlot || device?.includes("{{")) return undefined;

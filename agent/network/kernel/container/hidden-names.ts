@@ -5,11 +5,12 @@
  */
 import type { NetworkId } from "../../../../shared/util/ids.ts";
 import type { NetworkModel, NetworkService } from "../../model.ts";
+import { virtualIpsOn } from "../topology.ts";
 
 /** Returns the host names on the network that must resolve to a virtual address. */
 export function hiddenNames(model: NetworkModel, networkId: NetworkId): readonly string[] {
   const hostnames = [...model.servicesOn(networkId)]
-    .filter(({ virtualIps }) => virtualIps.some((one) => one.networkId === networkId))
+    .filter((service) => virtualIpsOn(networkId, service).length > 0)
     .flatMap((service) => service.hostname ?? ownHostnames(model, service, networkId));
   return [...new Set(hostnames)].sort();
 }
