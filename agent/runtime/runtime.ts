@@ -227,6 +227,17 @@ export class TaskRejected extends StepFailed {
   override readonly name = "TaskRejected";
 }
 
+/** The task shows this error and tries again without a limit, because a successor would lack the same. */
+export class TaskWaits extends Error {
+  override readonly name = "TaskWaits";
+  readonly shown: TaskError;
+
+  constructor(shown: TaskError) {
+    super(shown.err);
+    this.shown = shown;
+  }
+}
+
 /**
  * Somebody removed the task's container, image or network, as `docker system prune` does.
  * INVARIANT: the call that throws this has not run the container.

@@ -5,7 +5,7 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
-import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
+import { type TaskError, taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import {
   compareTaskStates,
   type DesiredState,
@@ -23,6 +23,7 @@ import {
   PartRemoved,
   StepFailed,
   TaskRejected,
+  TaskWaits,
   Unreadable,
 } from "../runtime/runtime.ts";
 import {
@@ -51,6 +52,8 @@ const LONG_START_MS = 60_000;
 const LATE_CHECK_MS = 5_000;
 /** A task that has not started ends after this time without its engine, which may hang. */
 const UNSTARTED_STOP_MS = 3_000;
+/** Each attempt may ask a registry, which limits its requests. */
+const WHILE_WAITING: Backoff = { firstMs: 5_000, mostMs: 2 * 60_000 };
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
@@ -70,6 +73,7 @@ export class TaskLoop {
   #failures = 0;
   /** The attempts in this state that failed because a part of the task was removed. */
   #removals = 0;
+  #waits = 0;
   /** False only if the container was last seen unstarted, and no start was sent since. */
   #mayHaveRun: boolean;
   #imageId: string | undefined;
@@ -103,10 +107,7 @@ export class TaskLoop {
       imageId: () => this.#imageId,
       hasLostPart: () => this.#removals > 0,
       become: (verdict) => this.#become(verdict),
-      show: (error) => {
-        this.#status = withError(this.#status, this.#isInterrupted ? NODE_SHUTS_DOWN : error);
-        host.onStatus(id, this.#status);
-      },
+      show: (error) => this.#show(error),
       onStopped: () => {
         // The inspection that follows is newer than all events so far.
         this.#stale = false;
@@ -389,6 +390,11 @@ export class TaskLoop {
     });
   }
 
+  #show(error: TaskError | undefined): void {
+    this.#status = withError(this.#status, this.#isInterrupted ? NODE_SHUTS_DOWN : error);
+    this.#host.onStatus(this.id, this.#status);
+  }
+
   #become(verdict: Verdict): void {
     const { observed } = this;
     const container = observed && {
@@ -451,6 +457,12 @@ export class TaskLoop {
       const fields = { task: this.id, step: step.kind, err: error.message };
       this.#host.logger.info(fields, "a part of the task was removed before its start");
       this.#retryAfter(backoffMs(AFTER_REMOVAL, ++this.#removals, this.#host.rng));
+      return;
+    }
+    if (error instanceof TaskWaits) {
+      this.#failures = 0;
+      this.#show(error.shown);
+      this.#retryAfter(backoffMs(WHILE_WAITING, ++this.#waits, this.#host.rng));
       return;
     }
     this.#failures++;

@@ -142,6 +142,33 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
       await manager.dockerOk("service", "rm", "ledger");
     });
 
+    test("a service with data waits for an earlier image that is gone, until it is restarted", async () => {
+      const first = hosts.node(1);
+      const older = await push("books");
+      await create(
+        "books",
+        "--no-resolve-image",
+        "--mount=src=pages,dst=/p",
+        "--constraint",
+        on(1),
+      );
+      await runs("books", 1, older);
+      await manager.dockerOk("service", "scale", "books=0");
+      await eventually("the image is pruned", BOUND_MS, async () => {
+        await first.engine("image", "prune", "--all", "--force");
+        return !(await first.engine("images")).includes("/books");
+      });
+      const newer = await push("books");
+      await manager.dockerOk("service", "scale", "--detach", "books=1");
+      await eventually("the status names the way ahead", BOUND_MS, async () =>
+        (await manager.skep("status")).stdout.includes("skep service restart books"),
+      );
+      expect(await first.engine("ps", "-aq", "--filter", "name=books")).toBe("");
+      await manager.skepOk("service", "restart", "books");
+      await runs("books", 1, newer);
+      await manager.dockerOk("service", "rm", "books");
+    });
+
     test("a rollback fetches the earlier image, also after its holder's skepd has restarted", async () => {
       const label = (index: number, value: string): Promise<string> =>
         manager.dockerOk("node", "update", "--label-add", `undo=${value}`, hosts.node(index).name);

@@ -21,7 +21,7 @@ import type { CapabilityNode } from "../../capability/capability.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import { referencesOf } from "../../images/brought.ts";
 import { copyName, isCopyName } from "../../images/image-names.ts";
-import type { Fallback, ImageRequest } from "../../runtime/docker/pull-driver.ts";
+import type { Fallback, ImageRequest, LastImage } from "../../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../../runtime/runtime.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
 import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
@@ -70,7 +70,7 @@ export class ImageFetcher {
   }
 
   /** Asks the registry by digest first, because only it has the image for every architecture. */
-  async ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<Fallback> {
+  async ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<LastImage> {
     const { movedTaskId, registryAuth } = request;
     const { runtime, logger } = this.#node;
     const image = imageKey(request.image);
@@ -78,11 +78,11 @@ export class ImageFetcher {
       this.#ask({ image, tried: [], movedTaskId }, ANSWER_TIMEOUT_MS, async (answer) => answer),
     );
     if (isIncomplete) return { kind: "unanswered", why: INCOMPLETE };
-    const own = held && (await this.#held.identify(pulled, image));
-    if (held === undefined || (own && isSameImage(own, held))) return { kind: "none" };
+    if (held === undefined || (await this.#is(held, pulled, image))) return { kind: "none" };
     const architecture = (await this.#held.inspect(pulled))?.Architecture;
-    for (const digest of held.digests.filter(parseDigest)) {
-      const name = `${parseImageReference(request.image).name}@${digest}`;
+    const repository = parseImageReference(request.image).name;
+    const names = held.digests.filter(parseDigest).map((digest) => `${repository}@${digest}`);
+    for (const name of names) {
       await runtime.pull?.(name, registryAuth, signal).catch((error: unknown) => {
         if (!(error instanceof TaskRejected)) throw error;
         logger.info({ image: name, error: error.message }, "cannot pull a moved task's image");
@@ -91,13 +91,17 @@ export class ImageFetcher {
       const found = await this.#held.inspect(name);
       if (found && found.Architecture === architecture) return { kind: "found", name };
     }
+    // Holders send the newest image that has run under the tag, which may be a sibling's.
     const copy = await this.afterFailedPull(image, false);
-    if (copy.kind === "none" || copy.kind === "failed")
-      logger.warn(
-        { image, task: movedTaskId },
-        "a moved task's image is gone, so it gets the tag's",
-      );
-    return copy;
+    if (copy.kind === "unanswered") return copy;
+    if (copy.kind === "found" && (await this.#is(held, copy.name, image))) return copy;
+    return { kind: "lacking", name: names[0] ?? held.id };
+  }
+
+  /** True if the engine's image `name` is the `wanted` one of the tag `image`. */
+  async #is(wanted: HeldImage, name: string, image: string): Promise<boolean> {
+    const own = await this.#held.identify(name, image);
+    return own !== undefined && isSameImage(own, wanted);
   }
 
   /** @param own the image that has the tag here. It will do, unless a newer one has run */

@@ -54,7 +54,8 @@ async function nodeWith({ registry = [NEW, OLD], answerTo = () => ({ held: RAN }
     worker,
   };
   const held = new HeldImages(node, { dataRoot: await tempFolder(), kept: [] }, client);
-  const receive = async (_held, name) => engine.set(name, { ...OLD, RepoTags: [name] });
+  const receive = async ({ id }, name) =>
+    engine.set(name, { ...(id === OLD.Id ? OLD : NEW), RepoTags: [name] });
   const fetcher = new ImageFetcher(node, held, { receive });
   const holders = {
     fallback: (image, isPresent) => fetcher.afterFailedPull(image, isPresent),
@@ -84,11 +85,35 @@ test.each([
     OLD,
   ],
   ["that image from a leader that is slow to know it", { answerTo: () => slowLeader.shift() }, OLD],
-  ["the tag's image, if the last one is nowhere", { registry: [NEW], answerTo: onlyNamed }, NEW],
   ["the tag's image, if the leader names none", { answerTo: () => ({}) }, NEW],
 ])("a moved replica gets %s", async (_, how, { Id }) => {
   const { prepare } = await nodeWith(how);
   expect(await prepare({ movedTaskId: "t2" })).toMatchObject({ imageId: Id });
+});
+
+const withNewerHolder = ({ image, movedTaskId }) => {
+  if (movedTaskId) return { held: RAN };
+  const held = { id: NEW.Id, digests: [hash("b")], via: [] };
+  return image === TAG ? { held, source: { nodeId: "a" } } : {};
+};
+
+test.each([
+  ["is nowhere", onlyNamed],
+  ["is not the one that a node sends", withNewerHolder],
+])("a moved replica waits if its last image %s", async (_, answerTo) => {
+  const { prepare } = await nodeWith({ registry: [NEW], answerTo });
+  await expect(prepare({ movedTaskId: "t2" })).rejects.toMatchObject({
+    name: "TaskWaits",
+    message: expect.stringContaining("update the service with --force"),
+    shown: { reason: { kind: "no-image", image: OLD.RepoDigests[0] } },
+  });
+});
+
+test("a replica waits if its own node has lost the earlier image, and the tag has moved", async () => {
+  const { prepare } = await nodeWith({});
+  const keeping = ({ Id }) => prepare({ keepsImageOf: "t1", keptImageId: Id });
+  await expect(keeping(OLD)).rejects.toMatchObject({ name: "TaskWaits" });
+  expect(await keeping(NEW)).toEqual({ name: TAG, imageId: NEW.Id });
 });
 
 test("a moved replica runs under the tag's name while the tag has not moved", async () => {

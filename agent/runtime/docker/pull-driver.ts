@@ -27,7 +27,7 @@ import {
   pullQuery,
 } from "../../engine/image-reference.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
-import { PartRemoved, TaskRejected } from "../runtime.ts";
+import { PartRemoved, TaskRejected, TaskWaits } from "../runtime.ts";
 import { type Amount, PullProgress } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */
@@ -74,7 +74,7 @@ export interface ImageHolders {
   /** @param isPresent true if the engine has some image under this name */
   fallback(image: string, isPresent: boolean): Promise<Fallback>;
   /** Gets the image that a moved replica ran last. Finds none if the image `pulled` will do. */
-  ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<Fallback>;
+  ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<LastImage>;
   /** Removes the unneeded copies from other nodes, and returns the ids of the images to spare. */
   sweep(needed: readonly string[]): Promise<readonly string[]>;
 }
@@ -87,6 +87,11 @@ export type Fallback =
   | { readonly kind: "unanswered"; readonly why: string }
   /** No node has a better image than this one. */
   | { readonly kind: "none"; readonly downManagers?: readonly NodeId[] };
+
+export type LastImage =
+  | Exclude<Fallback, { readonly kind: "failed" }>
+  /** Neither the registry nor a node supplies it. */
+  | { readonly kind: "lacking"; readonly name: string };
 
 interface RateLimit {
   readonly error: unknown;
@@ -157,6 +162,12 @@ class Unanswered extends ClusterError {
   }
 }
 
+/** The tag's image may be a new major version, which would convert the data for good. */
+function waitForEarlier(earlier: string, tag: string): TaskWaits {
+  const detail = `it last ran with the task's data. To run what ${tag} names now, update the service with --force`;
+  return new TaskWaits(taskError({ kind: "no-image", image: earlier, detail }));
+}
+
 function failGuard(cause: unknown): never {
   throw new GuardFailed("UNAVAILABLE", messageOf(cause), { cause });
 }
@@ -220,6 +231,7 @@ export class ImagePuller {
         const asked = this.#cluster?.holders?.ofLastRun(request, pulled, signal);
         const kept = asked && (await untilAborted(asked, signal));
         if (kept?.kind === "unanswered") throw new Unanswered(request.image, kept.why);
+        if (kept?.kind === "lacking") throw waitForEarlier(kept.name, request.image);
         return kept?.kind === "found" ? kept.name : pulled;
       } catch (error) {
         if (!(error instanceof Unanswered) || this.#now() >= deadline) throw error;
@@ -318,7 +330,8 @@ export class ImagePuller {
 
   /**
    * Like `ensure`, for a container. A tag may move, so a task that had a container gets that one's
-   * image, or none. A task that keeps an earlier task's image needs a pull only if that image is gone.
+   * image, or none. A task that keeps an earlier task's image needs a pull only if that image is gone,
+   * and waits if the pull brings another.
    */
   async ensureFor(request: ContainerImageRequest, signal: AbortSignal): Promise<ContainerImage> {
     const { image, imageId: earlier, keepsImageOf, keptImageId } = request;
@@ -334,8 +347,11 @@ export class ImagePuller {
     const name = await this.ensure(request, signal);
     const imageId = await this.#idOf(name, signal);
     if (imageId === undefined) throw new PartRemoved(wordsOf({ kind: "no-image", image }));
-    if (earlier === undefined || imageId === earlier) return { name, imageId };
-    throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
+    if (earlier !== undefined && imageId !== earlier)
+      throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
+    const kept = earlier ?? keptImageId ?? imageId;
+    if (imageId !== kept) throw waitForEarlier(kept, image);
+    return { name, imageId };
   }
 
   /** Comes before the registry, which does not know such names, or means other images by them. */

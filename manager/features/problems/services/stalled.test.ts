@@ -1,7 +1,9 @@
 /** Shortfalls that no other check explains, with the real loops on virtual time. */
 
 import { describe, expect, test } from "vitest";
+import { TaskWaits } from "../../../../agent/runtime/runtime.ts";
 import type { PullReason } from "../../../../shared/domain/task-reasons/container.ts";
+import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import { headlineOf } from "../../../../shared/domain/verdict/verdict.ts";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../../test/lib/volume-cluster.ts";
@@ -325,6 +327,19 @@ test("tasks that wait for one dead mount are one problem within seconds", async 
   expect(cluster.problems()).toMatchObject([
     { title: "db and web wait for a mount", cause: "The path /mnt/nas on host-d does not answer." },
   ]);
+});
+
+test("a task that waits for its data's earlier image is a problem within seconds", async () => {
+  const { cluster, machine } = await withMachine();
+  machine.prepare = () =>
+    Promise.reject(new TaskWaits(taskError({ kind: "no-image", image: "db@sha256:1" })));
+  await cluster.create("db", on("d"));
+  await cluster.run(10);
+  expect(cluster.news).toEqual(["+ db waits for its earlier image"]);
+  await cluster.run(600);
+  expect(cluster.news).toHaveLength(1);
+  expect(cluster.problems()).toMatchObject([{ next: { command: "skep service restart db" } }]);
+  expect(cluster.store.view((tx) => [...tx.all("task")])).toHaveLength(1);
 });
 
 describe("a service's problem when its node goes down", () => {

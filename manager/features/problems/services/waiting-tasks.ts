@@ -189,12 +189,32 @@ function heldOnNode(
       : absentStorage(scene, task, faultSentence(reason), reason.noteFile);
   }
   if (reason.kind === "silent-path") return deadMount(scene, task, reason.path);
+  if (reason.kind === "no-image") return lacksEarlierImage(scene, task);
   if (
     reason.kind !== "leftover-writer" ||
     !scene.hasLasted("waiting-volume", id, OBSTACLE_MS, task.id)
   )
     return undefined;
   return { ...waitsForVolume(scene, task, `its task ${err}`), needsAction: true };
+}
+
+/** A task that lacks any other image is rejected, and does not wait. */
+function lacksEarlierImage(scene: ServiceScene, task: Task): Trouble | undefined {
+  if (!scene.hasLasted("missing-replicas", scene.service.id, GONE_MS, task.id)) return undefined;
+  return {
+    kind: "missing-replicas",
+    says: ["waits for its earlier image", "wait for their earlier image"],
+    cause:
+      "Its tag has moved, and neither the registry nor a node supplies the image that last ran with its data.",
+    sinceMs: task.meta.createdMs,
+    next: {
+      text: "If the tag's new image can read the data, start that. Otherwise, deploy the earlier version by its own tag.",
+      command: sh`skep service restart ${scene.name}`,
+    },
+    evidence: { task: task.id },
+    nodeId: task.nodeId,
+    needsAction: true,
+  };
 }
 
 function absentStorage(scene: ServiceScene, task: Task, fault: string, noteFile: string): Trouble {
