@@ -11,7 +11,7 @@ import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath } from "../engine/image-reference.ts";
-import type { PullRecords } from "../runtime/docker/pull-driver.ts";
+import type { PullRecords } from "../runtime/docker/image-sources.ts";
 import {
   applyPull,
   applyUse,

@@ -24,7 +24,7 @@ import type {
   CopyUnderway,
   ImageHolders,
   PullRecords,
-} from "../runtime/docker/pull-driver.ts";
+} from "../runtime/docker/image-sources.ts";
 import { type Amount, LayerProgress } from "../runtime/docker/pull-progress.ts";
 import { Arrivals } from "./arrivals-driver.ts";
 import { BroughtImages } from "./brought-driver.ts";

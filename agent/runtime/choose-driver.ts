@@ -7,7 +7,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { connectionErrorOf, EngineClient } from "../engine/client-driver.ts";
 import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { DockerRuntime } from "./docker/docker-driver.ts";
-import type { ClusterImageSource } from "./docker/pull-driver.ts";
+import type { ClusterImageSource } from "./docker/image-sources.ts";
 import { TaskFiles } from "./files-driver.ts";
 import { ProcessRuntime } from "./process/process-driver.ts";
 

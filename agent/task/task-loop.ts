@@ -12,7 +12,7 @@ import {
   isTerminal,
 } from "../../shared/domain/task-state.ts";
 import { failsHealth, INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
-import { type Backoff, backoffMs } from "../../shared/util/backoff.ts";
+import { backoffMs } from "../../shared/util/backoff.ts";
 import type { Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -22,10 +22,17 @@ import {
   type Observed,
   PartRemoved,
   StepFailed,
-  TaskRejected,
   TaskWaits,
   Unreadable,
 } from "../runtime/runtime.ts";
+import {
+  AFTER_REMOVAL,
+  isFinal,
+  MAX_ATTEMPTS,
+  MAX_REMOVALS,
+  RETRY,
+  WHILE_WAITING,
+} from "./attempts.ts";
 import {
   type EngineStep,
   NODE_SHUTS_DOWN,
@@ -38,23 +45,10 @@ import {
 import { type TaskHost, TaskSteps } from "./steps-driver.ts";
 import { type CheckedTask, firstResult, runTrafficCheck } from "./traffic-check-driver.ts";
 
-/** After this many failures, the engine's error fails the task. */
-const MAX_ATTEMPTS = 3;
-/**
- * The same for a new task's first inspection: about 12 s. An engine that restarts is back by then.
- * If it died while its containers run, new tasks must not wait for ever.
- */
-const MAX_FIRST_INSPECTIONS = 7;
-/** The same for attempts that a clean-up command spoils. One prune can spoil several. */
-const MAX_REMOVALS = 10;
-const AFTER_REMOVAL: Backoff = { firstMs: 100, mostMs: 1_000 };
 const LONG_START_MS = 60_000;
 const LATE_CHECK_MS = 5_000;
 /** A task that has not started ends after this time without its engine, which may hang. */
 const UNSTARTED_STOP_MS = 3_000;
-/** Each attempt may ask a registry, which limits its requests. */
-const WHILE_WAITING: Backoff = { firstMs: 5_000, mostMs: 2 * 60_000 };
-const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
 
 export class TaskLoop {
   readonly id: TaskId;
@@ -466,14 +460,8 @@ export class TaskLoop {
       return;
     }
     this.#failures++;
-    // A network error must not fail a task that was already running.
-    const connects = step.kind === "connect" && this.#status.state === "starting";
-    const decisive = step.kind === "prepare" || step.kind === "start" || connects;
     const err = this.#steps.hideValues(messageOf(error));
-    const isFinal = decisive
-      ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
-      : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
-    if (isFinal) {
+    if (isFinal(step, this.#status.state, error, this.#failures)) {
       const reason = error instanceof StepFailed ? error.reason : undefined;
       this.#become(verdictOfError(this.#status, err, reason));
       return;

@@ -142,8 +142,15 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
       await manager.dockerOk("service", "rm", "ledger");
     });
 
-    test("a service with data waits for an earlier image that is gone, until it is restarted", async () => {
+    test("a service with data gets its pruned image again, or waits until it is restarted", async () => {
       const first = hosts.node(1);
+      const prune = (): Promise<unknown> =>
+        eventually("the image is pruned", BOUND_MS, async () => {
+          await first.engine("system", "prune", "--all", "--force");
+          return !/\/books|<none>/.test(await first.engine("images"));
+        });
+      const setAvailability = (to: string): Promise<string> =>
+        manager.dockerOk("node", "update", "--availability", to, first.name);
       const older = await push("books");
       await create(
         "books",
@@ -153,12 +160,16 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
         on(1),
       );
       await runs("books", 1, older);
-      await manager.dockerOk("service", "scale", "books=0");
-      await eventually("the image is pruned", BOUND_MS, async () => {
-        await first.engine("image", "prune", "--all", "--force");
-        return !(await first.engine("images")).includes("/books");
-      });
       const newer = await push("books");
+      await setAvailability("drain");
+      await prune();
+      await setAvailability("active");
+      await runs("books", 1, older);
+
+      await manager.dockerOk("service", "scale", "books=0");
+      await prune();
+      await first.engine("pull", imageOf("books"));
+      registry.revokePassword();
       await manager.dockerOk("service", "scale", "--detach", "books=1");
       await eventually("the status names the way ahead", BOUND_MS, async () =>
         (await manager.skep("status")).stdout.includes("skep service restart books"),

@@ -64,6 +64,7 @@ export function imageCopies(images: Images): Capability {
       });
       images.holders = {
         fallback: (image, isPresent) => fetcher.afterFailedPull(imageKey(image), isPresent),
+        imageIdOf: (task) => held.ofTask(task, undefined)?.id,
         ofLastRun: (request, pulled, signal) => fetcher.ofLastRun(request, pulled, signal),
         async sweep(needed) {
           const ids = held.keepOnly(new Set(needed));

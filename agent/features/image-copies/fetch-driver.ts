@@ -21,7 +21,7 @@ import type { CapabilityNode } from "../../capability/capability.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import { referencesOf } from "../../images/brought.ts";
 import { copyName, isCopyName } from "../../images/image-names.ts";
-import type { Fallback, ImageRequest, LastImage } from "../../runtime/docker/pull-driver.ts";
+import type { Fallback, ImageRequest, LastImage } from "../../runtime/docker/image-sources.ts";
 import { TaskRejected } from "../../runtime/runtime.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
 import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
@@ -71,12 +71,10 @@ export class ImageFetcher {
 
   /** Asks the registry by digest first, because only it has the image for every architecture. */
   async ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<LastImage> {
-    const { movedTaskId, registryAuth } = request;
+    const { registryAuth } = request;
     const { runtime, logger } = this.#node;
     const image = imageKey(request.image);
-    const { held, isIncomplete } = await this.#slots.run(signal, () =>
-      this.#ask({ image, tried: [], movedTaskId }, ANSWER_TIMEOUT_MS, async (answer) => answer),
-    );
+    const { held, isIncomplete } = await this.#lastRunOf(request, signal);
     if (isIncomplete) return { kind: "unanswered", why: INCOMPLETE };
     if (held === undefined || (await this.#is(held, pulled, image))) return { kind: "none" };
     const architecture = (await this.#held.inspect(pulled))?.Architecture;
@@ -85,7 +83,7 @@ export class ImageFetcher {
     for (const name of names) {
       await runtime.pull?.(name, registryAuth, signal).catch((error: unknown) => {
         if (!(error instanceof TaskRejected)) throw error;
-        logger.info({ image: name, error: error.message }, "cannot pull a moved task's image");
+        logger.info({ image: name, error: error.message }, "cannot pull a task's earlier image");
       });
       // An engine also pulls a digest that names another architecture's image.
       const found = await this.#held.inspect(name);
@@ -96,6 +94,19 @@ export class ImageFetcher {
     if (copy.kind === "unanswered") return copy;
     if (copy.kind === "found" && (await this.#is(held, copy.name, image))) return copy;
     return { kind: "lacking", name: names[0] ?? held.id };
+  }
+
+  /** Only the leader knows of a run on another node. */
+  async #lastRunOf(request: ImageRequest, signal: AbortSignal): Promise<ImageAnswer> {
+    const { image, movedTaskId, keepsImageOf, keptImageId } = request;
+    if (movedTaskId === undefined) {
+      const held = keepsImageOf && this.#held.ofTask(keepsImageOf, keptImageId);
+      return held ? { held } : {};
+    }
+    const question = { image: imageKey(image), tried: [], movedTaskId };
+    return this.#slots.run(signal, () =>
+      this.#ask(question, ANSWER_TIMEOUT_MS, async (answer) => answer),
+    );
   }
 
   /** True if the engine's image `name` is the `wanted` one of the tag `image`. */

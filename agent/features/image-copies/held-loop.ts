@@ -34,6 +34,10 @@ const PAUSE_MS = 500;
 /** The list of a sweep may be older than a new service. */
 const RECENT_MS = 60_000;
 
+function withDigests(id: string, digests: readonly string[]): HeldImage {
+  return { id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
+}
+
 export class HeldImages {
   readonly #node: CapabilityNode;
   readonly #images: Images;
@@ -46,6 +50,8 @@ export class HeldImages {
   readonly #started = new Map<string, Set<string | undefined>>();
   /** The started tasks whose image has to follow their data, and has no record yet. */
   readonly #writers = new Map<TaskId, { readonly image: string; readonly imageId: string }>();
+  /** The images of removed tasks, by their ids. A service may return from a scaling to 0. */
+  readonly #former = new Map<string, HeldImage>();
   #saved = "{}";
   #checkedMs: Instant = 0;
 
@@ -82,6 +88,13 @@ export class HeldImages {
 
   get(image: string): HeldImage | undefined {
     return this.#records.get(image)?.held;
+  }
+
+  /** Describes the image of an earlier task here, also if the engine has lost it. */
+  ofTask(task: TaskId, id: string | undefined): HeldImage | undefined {
+    const recorded = this.get(TASK_KEY + task);
+    if (recorded !== undefined || id === undefined) return recorded;
+    return this.#former.get(id) ?? withDigests(id, []);
   }
 
   set(image: string, held: HeldImage | undefined): void {
@@ -144,8 +157,7 @@ export class HeldImages {
     if (found === undefined) return undefined;
     for (const { held } of this.#records.values())
       if (held.id === found.Id && (held.isLocal || held.digests.length > 0)) return held;
-    const digests = digestsOf(found, image).slice(0, MAX_LIST_ITEMS);
-    return { id: found.Id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
+    return withDigests(found.Id, digestsOf(found, image).slice(0, MAX_LIST_ITEMS));
   }
 
   /** Forgets the images that no service needs, and returns the ids of the needed ones. */
@@ -198,12 +210,17 @@ export class HeldImages {
 
   async #forgetRemoved(): Promise<void> {
     const { worker, clock, session } = this.#node;
-    const ofTasks = [...this.#records.keys()].filter((key) => key.startsWith(TASK_KEY));
+    const { ofTasks = [], ofTags = [] } = Object.groupBy(this.#records, ([key]) =>
+      key.startsWith(TASK_KEY) ? "ofTasks" : "ofTags",
+    );
     // Before its first session, the worker may not have read its tasks from the disk.
-    for (const key of session.connected ? ofTasks : [])
-      if (!worker.known(key.slice(TASK_KEY.length) as TaskId)) this.set(key, undefined);
+    for (const [key, { held }] of session.connected ? ofTasks : []) {
+      if (worker.known(key.slice(TASK_KEY.length) as TaskId)) continue;
+      this.#former.set(held.id, held);
+      this.set(key, undefined);
+    }
     const running = new Set(worker.running().map((id) => worker.lastSeenOf(id)?.imageId));
-    const idle = [...this.#records].filter(([, { held }]) => !running.has(held.id));
+    const idle = ofTags.filter(([, { held }]) => !running.has(held.id));
     const present = new Set(idle.length > 0 ? (await this.#list()).map(({ Id }) => Id) : []);
     for (const [image, { held }] of idle)
       if (!present.has(held.id) && this.get(image) === held) this.set(image, undefined);

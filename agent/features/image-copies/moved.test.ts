@@ -59,6 +59,7 @@ async function nodeWith({ registry = [NEW, OLD], answerTo = () => ({ held: RAN }
   const fetcher = new ImageFetcher(node, held, { receive });
   const holders = {
     fallback: (image, isPresent) => fetcher.afterFailedPull(image, isPresent),
+    imageIdOf: (task) => held.ofTask(task)?.id,
     ofLastRun: (...args) => fetcher.ofLastRun(...args),
   };
   const puller = new ImagePuller(client, Date.now, { nameOf: () => undefined, holders }, undefined);
@@ -109,11 +110,21 @@ test.each([
   });
 });
 
-test("a replica waits if its own node has lost the earlier image, and the tag has moved", async () => {
+test("a replica waits if its own node knows only the id of an image that is gone", async () => {
   const { prepare } = await nodeWith({});
   const keeping = ({ Id }) => prepare({ keepsImageOf: "t1", keptImageId: Id });
   await expect(keeping(OLD)).rejects.toMatchObject({ name: "TaskWaits" });
   expect(await keeping(NEW)).toEqual({ name: TAG, imageId: NEW.Id });
+});
+
+test("a replica whose container was pruned gets its image, by the id or the digest", async () => {
+  const { prepare, engine, held } = await nodeWith({});
+  held.set(`${TASK_KEY}t1`, RAN);
+  engine.set(TAG, NEW).set(OLD.Id, OLD);
+  expect(await prepare({ keepsImageOf: "t1" })).toEqual({ name: OLD.Id, imageId: OLD.Id });
+  engine.clear();
+  const [name] = OLD.RepoDigests;
+  expect(await prepare({ keepsImageOf: "t1" })).toEqual({ name, imageId: OLD.Id });
 });
 
 test("a moved replica runs under the tag's name while the tag has not moved", async () => {
@@ -140,6 +151,7 @@ test("a node reports the image of a task with data for as long as it knows the t
   engine.set(OLD.Id, OLD);
   for (const id of tasks.keys()) held.noteTask(id);
   await expect.poll(() => reportAfter(61_000)).toMatchObject(RAN);
+  engine.clear();
   await clock.advance(61_000);
   held.keepOnly(new Set());
   expect([...reports]).toMatchObject([[`${TASK_KEY}db`, RAN]]);
@@ -148,4 +160,5 @@ test("a node reports the image of a task with data for as long as it knows the t
   expect(await reportAfter(61_000), "the worker may still be starting").toMatchObject(RAN);
   session.connected = true;
   await expect.poll(() => reportAfter(31_000)).toBeUndefined();
+  expect(held.ofTask("db", OLD.Id), "it may return from a scaling to 0").toMatchObject(RAN);
 });

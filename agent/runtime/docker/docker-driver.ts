@@ -46,6 +46,7 @@ import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { execIn } from "./exec-driver.ts";
 import { HealthChecks } from "./health-checks-driver.ts";
 import { HealthFilter } from "./health-filter-driver.ts";
+import type { ClusterImageSource } from "./image-sources.ts";
 import { LogOptions } from "./log-options-driver.ts";
 import { logRotatedAt, readLogs } from "./logs-driver.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
@@ -58,7 +59,7 @@ import {
   usageFrom,
 } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
-import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
+import { ImagePuller } from "./pull-driver.ts";
 import { asPartRemoved, noContainer, throwAsUnreadable } from "./rejection.ts";
 import { deleteContainer } from "./removal-driver.ts";
 import { StartProbe } from "./start-probe-driver.ts";

@@ -11,7 +11,7 @@ import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import {
   type EngineClient,
   EngineError,
@@ -28,7 +28,8 @@ import {
 } from "../../engine/image-reference.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { PartRemoved, TaskRejected, TaskWaits } from "../runtime.ts";
-import { type Amount, PullProgress } from "./pull-progress.ts";
+import type { ClusterImageSource, CopyUnderway, ImageRequest } from "./image-sources.ts";
+import { PullProgress } from "./pull-progress.ts";
 
 /** Longest silence during a pull. */
 const PULL_SILENCE_MS = 5 * 60_000;
@@ -50,81 +51,14 @@ const ASK_AGAIN: Backoff = { firstMs: 500, mostMs: 15_000 };
  */
 const REPORTS: Backoff = { firstMs: 3_000, mostMs: Number.POSITIVE_INFINITY };
 
-/** Images that other nodes of the cluster have. */
-export interface ClusterImageSource {
-  /**
-   * @returns the name under which the engine knows such an image, and pulls it; undefined when
-   * other nodes can't give this one
-   */
-  nameOf(image: string): string | undefined;
-  /** Rejects if only a manager that is not down and has not answered may have the image. */
-  askPatiently(image: string, down: readonly NodeId[], signal: AbortSignal): Promise<boolean>;
-  /** Undefined unless this node, a manager, is just getting its own copy of the image. */
-  copyOf(image: string): CopyUnderway | undefined;
-  /** The value of X-Registry-Auth. */
-  readonly credentials: string;
-  /** Undefined where Skep never removes an image by itself. */
-  readonly pulls?: PullRecords | undefined;
-  /** Undefined while the node is in no cluster. */
-  readonly holders?: ImageHolders | undefined;
-}
-
-/** The nodes whose engines have a registry's image. */
-export interface ImageHolders {
-  /** @param isPresent true if the engine has some image under this name */
-  fallback(image: string, isPresent: boolean): Promise<Fallback>;
-  /** Gets the image that a moved replica ran last. Finds none if the image `pulled` will do. */
-  ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<LastImage>;
-  /** Removes the unneeded copies from other nodes, and returns the ids of the images to spare. */
-  sweep(needed: readonly string[]): Promise<readonly string[]>;
-}
-
-export type Fallback =
-  | { readonly kind: "found"; readonly name: string }
-  /** An image that the engine has under the name is older than the one that ran last. */
-  | { readonly kind: "failed"; readonly why: string; readonly downManagers?: readonly NodeId[] }
-  /** The leader or a node that may have the image has not answered in time. */
-  | { readonly kind: "unanswered"; readonly why: string }
-  /** No node has a better image than this one. */
-  | { readonly kind: "none"; readonly downManagers?: readonly NodeId[] };
-
-export type LastImage =
-  | Exclude<Fallback, { readonly kind: "failed" }>
-  /** Neither the registry nor a node supplies it. */
-  | { readonly kind: "lacking"; readonly name: string };
-
 interface RateLimit {
   readonly error: unknown;
   readonly count: number;
   readonly atMs: number;
 }
 
-export interface CopyUnderway {
-  /** Resolves also after a failure. */
-  readonly ended: Promise<unknown>;
-  amount(): Promise<Amount>;
-}
-
-/** Tells the images that tasks have brought to the engine from those of its users. */
-export interface PullRecords {
-  /** After this, the image does not go for a while. Waits for a removal that is under way. */
-  willUse(image: string, signal: AbortSignal): Promise<void>;
-  /** Runs `pull`, and records the image if the engine did not have it. */
-  record(image: string, pull: () => Promise<void>, signal: AbortSignal): Promise<void>;
-}
-
-export interface ImageRequest {
-  readonly image: string;
-  readonly registryAuth?: Uint8Array | undefined;
-  readonly movedTaskId?: TaskId;
-  readonly onProgress?: ((reason: PullReason) => void) | undefined;
-}
-
 interface ContainerImageRequest extends ImageRequest {
   readonly imageId?: string | undefined;
-  readonly keepsImageOf?: TaskId;
-  /** That task's image. If it is unknown, the engine's image of the tag stands in. */
-  readonly keptImageId?: string | undefined;
 }
 
 interface ContainerImage {
@@ -227,7 +161,7 @@ export class ImagePuller {
     for (let round = 1; ; round++) {
       try {
         const pulled = await this.#fromAnywhere(request, before, signal);
-        if (request.movedTaskId === undefined) return pulled;
+        if ((request.movedTaskId ?? request.keepsImageOf) === undefined) return pulled;
         const asked = this.#cluster?.holders?.ofLastRun(request, pulled, signal);
         const kept = asked && (await untilAborted(asked, signal));
         if (kept?.kind === "unanswered") throw new Unanswered(request.image, kept.why);
@@ -330,8 +264,7 @@ export class ImagePuller {
 
   /**
    * Like `ensure`, for a container. A tag may move, so a task that had a container gets that one's
-   * image, or none. A task that keeps an earlier task's image needs a pull only if that image is gone,
-   * and waits if the pull brings another.
+   * image, or none. A task that keeps an earlier task's image needs a pull only if that image is gone.
    */
   async ensureFor(request: ContainerImageRequest, signal: AbortSignal): Promise<ContainerImage> {
     const { image, imageId: earlier, keepsImageOf, keptImageId } = request;
@@ -339,7 +272,8 @@ export class ImagePuller {
     if (earlier !== undefined || keepsImageOf !== undefined) {
       await this.#cluster?.pulls?.willUse(image, signal);
       const tagged = await this.#idOf(image, signal);
-      const wanted = earlier ?? keptImageId ?? tagged;
+      const recorded = keepsImageOf && this.#cluster?.holders?.imageIdOf(keepsImageOf);
+      const wanted = earlier ?? keptImageId ?? recorded ?? tagged;
       if (wanted && wanted === tagged) return { name: image, imageId: wanted };
       if (wanted && (await this.#isPresent(wanted, signal)))
         return { name: wanted, imageId: wanted };
@@ -347,11 +281,8 @@ export class ImagePuller {
     const name = await this.ensure(request, signal);
     const imageId = await this.#idOf(name, signal);
     if (imageId === undefined) throw new PartRemoved(wordsOf({ kind: "no-image", image }));
-    if (earlier !== undefined && imageId !== earlier)
-      throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
-    const kept = earlier ?? keptImageId ?? imageId;
-    if (imageId !== kept) throw waitForEarlier(kept, image);
-    return { name, imageId };
+    if (earlier === undefined || imageId === earlier) return { name, imageId };
+    throw new TaskRejected(`the task's image was removed, and ${image} now names another one`);
   }
 
   /** Comes before the registry, which does not know such names, or means other images by them. */

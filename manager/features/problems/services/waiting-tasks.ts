@@ -205,7 +205,7 @@ function lacksEarlierImage(scene: ServiceScene, task: Task): Trouble | undefined
     kind: "missing-replicas",
     says: ["waits for its earlier image", "wait for their earlier image"],
     cause:
-      "Its tag has moved, and neither the registry nor a node supplies the image that last ran with its data.",
+      "Its tag names another image now, and its node can't get the one that last ran with its data.",
     sinceMs: task.meta.createdMs,
     next: {
       text: "If the tag's new image can read the data, start that. Otherwise, deploy the earlier version by its own tag.",
