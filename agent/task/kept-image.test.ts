@@ -1,5 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
+import { TaskWaits } from "../runtime/runtime.ts";
 import { keepsImageOf } from "./kept-image.ts";
 import { bench, change, specOf, task } from "./testing.ts";
 
@@ -39,7 +41,10 @@ test.each([
   expect(keepsImageOf(next, () => [db(1, key("old"))])).toBe(kept);
 });
 
-test("the runtime learns of the earlier task, also from an agent that has restarted", async () => {
+test.each([
+  ["an agent that has restarted", false],
+  ["a container that was removed while the agent was down", true],
+])("the runtime learns of the earlier task, also after %s", async (_, isRemoved) => {
   const { clock, runtime, worker: start } = bench();
   const folder = await tempFolder();
   const whole = { complete: true, specs: [specOf(DB)] };
@@ -47,8 +52,11 @@ test("the runtime learns of the earlier task, also from an agent that has restar
   first.worker.apply(change([task("t1")], whole));
   await clock.advance(10_000);
   await first.kill();
+  if (isRemoved) await runtime.remove("t1", AbortSignal.timeout(1_000));
   const prepare = vi.spyOn(runtime, "prepare");
   const second = await start(folder);
+  second.worker.apply(change([task("t1")], whole));
+  await clock.advance(10_000);
   second.worker.apply(change([task("t1", "shutdown"), task("t2")], whole));
   await clock.advance(30_000);
   expect(prepare.mock.calls.map(([one]) => [one.task.id, one.keepsImageOf])).toEqual([
@@ -80,5 +88,20 @@ test.each([
   await clock.advance(30_000);
   const [[{ keepsImageOf, keptImageId, movedTaskId }]] = prepare.mock.calls;
   expect({ keepsImageOf, keptImageId, movedTaskId }).toEqual(kept);
+  await kill();
+});
+
+test("a task that waits for its image delays no shutdown, and starts once it has it", async () => {
+  const { clock, runtime, worker: start } = bench();
+  const { worker, kill } = await start(await tempFolder());
+  const error = taskError({ kind: "no-image", image: "db@sha256:1" });
+  const prepare = vi.spyOn(runtime, "prepare").mockRejectedValue(new TaskWaits(error));
+  worker.apply(change([task("t1")], { complete: true, specs: [specOf(DB)] }));
+  await clock.advance(3_600_000);
+  expect(prepare.mock.calls.length).toBeLessThan(70);
+  expect(worker.awaitedAtShutdown()).toEqual([]);
+  prepare.mockRestore();
+  await clock.advance(300_000);
+  expect(worker.running()).toEqual(["t1"]);
   await kill();
 });

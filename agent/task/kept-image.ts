@@ -4,7 +4,7 @@
  */
 
 import { isSameTemplate, isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
-import type { Task } from "../../shared/domain/objects.ts";
+import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { RunnableTask } from "../runtime/runtime.ts";
@@ -16,6 +16,11 @@ interface TaskWithSpec {
 }
 
 type KeptImage = Pick<RunnableTask, "keepsImageOf" | "keptImageId" | "movedTaskId">;
+
+/** A task loses its status's container if that was removed while skepd was down. */
+export function hasHadContainer(status: TaskStatus | undefined): boolean {
+  return status?.container !== undefined || status?.reason?.kind === "no-container";
+}
 
 export class KeptImages {
   readonly #assignment: Assignment;

@@ -454,6 +454,7 @@ export class TaskLoop {
       return;
     }
     if (error instanceof TaskWaits) {
+      this.#observed = undefined;
       this.#failures = 0;
       this.#show(error.shown);
       this.#retryAfter(backoffMs(WHILE_WAITING, ++this.#waits, this.#host.rng));

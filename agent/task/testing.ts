@@ -121,6 +121,7 @@ export function bench(): Bench {
       const earlier = before.get(id);
       const isRemark =
         status.reason?.kind === "not-healthy-yet" ||
+        status.reason?.kind === "no-image" ||
         status.withdrawn === true ||
         [status, earlier].some((one) => one?.err?.startsWith("waits for"));
       if (earlier && !isRemark)

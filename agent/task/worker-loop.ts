@@ -22,7 +22,7 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { LogDefaults, Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
-import { KeptImages } from "./kept-image.ts";
+import { hasHadContainer, KeptImages } from "./kept-image.ts";
 import type { TaskHost } from "./steps-driver.ts";
 import { MAX_STOP_MS } from "./stop-order.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
@@ -283,7 +283,7 @@ export class TaskWorker {
     const leaving = change.complete ? [...this.#assignment.tasks.keys()] : change.removedTasks;
     for (const id of leaving) this.#stopping.set(id, this.#host.stopOf(id));
     const known = new Map(leaving.map((id) => [id, this.withSpec(id)]));
-    const used = leaving.filter((id) => this.#loops.get(id)?.status.container);
+    const used = leaving.filter((id) => hasHadContainer(this.#loops.get(id)?.status));
     this.#keptImages.remember(used, (id) => this.lastSeenOf(id)?.imageId);
     const { changed, gone } = this.#assignment.apply(change);
     for (const spec of change.specs) {
@@ -321,7 +321,7 @@ export class TaskWorker {
   /** The tasks that have had a container. Somebody may have removed it since. */
   withContainers(): readonly TaskId[] {
     const loops = [...this.#loops.values()];
-    return loops.filter(({ status }) => status.container !== undefined).map(({ id }) => id);
+    return loops.filter(({ status }) => hasHadContainer(status)).map(({ id }) => id);
   }
 
   /** With their templates filled in. */

@@ -57,3 +57,27 @@ test.each([
   expect(created()).toBe(given.tasks);
   expect(model.wanted("s")).toEqual(["1:running@1"]);
 });
+
+test.each([
+  ["an unpinned tag stays", "db:17", ["failed", "rejected"]],
+  ["a digest goes", `db@sha256:${"a".repeat(64)}`, ["rejected"]],
+])("while its successors are rejected, the last run of %s", async (_, Image, states) => {
+  const model = await withHistory(2);
+  const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }];
+  const TaskTemplate = { ContainerSpec: { Image, Mounts }, RestartPolicy: { Delay: 1e9 } };
+  await model.createService("s", { Name: "db", TaskTemplate });
+  await model.run(10);
+  await model.store.update((tx) => {
+    const [first] = tx.by("task", "service", "s");
+    tx.update("task", { ...first, milestonesMs: Array(8).fill(0) });
+  });
+  const ends = { running: "failed", assigned: "rejected" };
+  model.fate = ({ status }) => ends[status.state];
+  await model.run(100, 500);
+  const ended = model.store.view((tx) =>
+    tx.by("task", "service", "s").map(({ status }) => status.state),
+  );
+  expect([...new Set(ended)].filter((state) => /failed|rejected/.test(state)).sort()).toEqual(
+    states,
+  );
+});

@@ -3,6 +3,7 @@
  * tasks, so that a new leader decides alike.
  */
 
+import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -15,6 +16,7 @@ import {
   isWanted,
 } from "../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../shared/domain/tasks/interrupted.ts";
+import { hasRun } from "../../shared/domain/tasks/milestones.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import { PORT_WAIT_MS, takenPortOf } from "../../shared/domain/tasks/taken-port.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -204,7 +206,11 @@ export function planReaping(plan: Plan, slot: Slot): void {
   // It tells the scheduler which room the slot keeps.
   const isBetween = past.length > 0 && keepsRoom(service.spec) && !kept.some(isOnNode);
   const left = isBetween ? past.findLast(hasLeftRoom) : undefined;
-  const ended = past.filter((task) => ![working, proof, left].includes(task) && !task.runsAgain);
+  // It tells which image fits the data, however many successors fail to start.
+  const last = past.length === 0 ? undefined : kept.findLast(hasRun);
+  const writer = last && past.includes(last) && isUnpinnedWriter(last, service.spec) && last;
+  const needed = [working, proof, left, writer];
+  const ended = past.filter((task) => !needed.includes(task) && !task.runsAgain);
   const limit = historyLimitOf(service.spec, plan.context.historyLimit);
   for (const task of ended.slice(0, Math.max(0, ended.length + 1 - limit))) remove(task);
 }

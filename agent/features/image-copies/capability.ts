@@ -61,6 +61,7 @@ export function imageCopies(images: Images): Capability {
       await held.load();
       const statuses = node.worker.onStatus((id, { state }) => {
         if (["starting", "running", "complete"].includes(state)) held.noteTask(id);
+        else if (state === "ready") held.noteTask(id, false);
       });
       images.holders = {
         fallback: (image, isPresent) => fetcher.afterFailedPull(imageKey(image), isPresent),

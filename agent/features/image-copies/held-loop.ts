@@ -33,6 +33,7 @@ const CHECK_MS = 30_000;
 const PAUSE_MS = 500;
 /** The list of a sweep may be older than a new service. */
 const RECENT_MS = 60_000;
+const MAX_FORMER = 1_000;
 
 function withDigests(id: string, digests: readonly string[]): HeldImage {
   return { id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
@@ -105,7 +106,8 @@ export class HeldImages {
     this.#loop.wake();
   }
 
-  noteTask(id: TaskId): void {
+  /** @param hasStarted false for a task that only has its container. Its successor keeps that image */
+  noteTask(id: TaskId, hasStarted: boolean = true): void {
     const { worker } = this.#node;
     const { task, spec = {} } = worker.withSpec(id) ?? {};
     const name = imageOf(spec);
@@ -116,7 +118,7 @@ export class HeldImages {
       this.#loop.wake();
     }
     const known = this.get(image);
-    if (known?.isLocal && known.id === imageId) return;
+    if (!hasStarted || (known?.isLocal && known.id === imageId)) return;
     this.#started.set(image, (this.#started.get(image) ?? new Set()).add(imageId));
     this.#loop.wake();
   }
@@ -217,6 +219,8 @@ export class HeldImages {
     for (const [key, { held }] of session.connected ? ofTasks : []) {
       if (worker.known(key.slice(TASK_KEY.length) as TaskId)) continue;
       this.#former.set(held.id, held);
+      const [oldest = ""] = this.#former.keys();
+      if (this.#former.size > MAX_FORMER) this.#former.delete(oldest);
       this.set(key, undefined);
     }
     const running = new Set(worker.running().map((id) => worker.lastSeenOf(id)?.imageId));

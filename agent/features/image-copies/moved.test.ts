@@ -149,7 +149,7 @@ test("a node reports the image of a task with data for as long as it knows the t
   const { clock, session, engine, reports, held } = await nodeWith({ worker });
   const reportAfter = (ms) => clock.advance(ms).then(() => reports.get(`${TASK_KEY}db`));
   engine.set(OLD.Id, OLD);
-  for (const id of tasks.keys()) held.noteTask(id);
+  for (const id of tasks.keys()) held.noteTask(id, false);
   await expect.poll(() => reportAfter(61_000)).toMatchObject(RAN);
   engine.clear();
   await clock.advance(61_000);
