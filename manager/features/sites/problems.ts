@@ -18,7 +18,7 @@ export function edgeFindings(scene: Scene): readonly Finding[] {
   const edges = [...scene.tx.all("node")].filter(isEdge);
   const reports = scene.views.read(EDGE_REPORTS);
   const base = { kind: "edge", startedMs: scene.now - EDGE_MS, evidence: {} } as const;
-  const services = sites.map(serviceSubject);
+  const services = sites.map((one) => ({ ...serviceSubject(one), isDown: true }));
   const noSite = { text: `No request reaches ${namesOf(services.map(({ name }) => name))}` };
   if (edges.length === 0) {
     if (!scene.hasLasted("edge", site.id, EDGE_MS)) return [];

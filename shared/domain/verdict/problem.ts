@@ -126,7 +126,7 @@ export interface Subject {
   readonly owner?: string;
   /** Set on a service whose connections fail, also in the problem that explains the failures. */
   readonly isUnreachable?: boolean;
-  /** Set on such a service if it is a site that works at no edge. */
+  /** Set on a site that works at no edge. */
   readonly isDown?: boolean;
   /** Set on a service whose tasks keep crashing: how many of its replicas stay up. */
   readonly steadyReplicas?: number;

@@ -119,9 +119,9 @@ function problemOf(
   return problems.find(({ kind, severity, services }) => {
     const named = services.find((one) => one.id === id);
     if (named === undefined) return false;
+    if (kind === "edge") return severity === "critical" && replicas.ready > 0;
     if (named.isDown) return true;
     if ((named.isUnreachable || kind === "frozen-tasks") && replicas.ready > 0) return true;
-    if (kind === "edge") return severity === "critical" && replicas.ready > 0;
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
     const isOver = kind === "update" && update?.state === "rollback_completed";
     if (["lost-node", "reboot", "engine"].includes(kind) || isOver) return isShort(replicas);
@@ -136,8 +136,8 @@ function byProblem(
   hasOwnReason: boolean,
 ): Judgement {
   if (state === "ended" && kind === "missing-replicas") return [state, reason];
-  if (kind === "edge") return ["down", title];
-  return [isDown ? "down" : "degraded", hasOwnReason && kind !== "crash-loop" ? reason : title];
+  const keepsReason = hasOwnReason && kind !== "crash-loop" && kind !== "edge";
+  return [isDown ? "down" : "degraded", keepsReason ? reason : title];
 }
 
 function byTasks(service: ServiceFacts, replicas: Replicas, nodeOf: NodeOf): Judgement {

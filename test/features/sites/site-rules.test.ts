@@ -117,12 +117,14 @@ describe("a site's rules", () => {
     const problems = () =>
       cluster.store.view((tx) => siteRuleFindings({ tx, now: 0, hasLasted: () => true }));
     expect(problems()[0].title).toBe("The site s_web refuses every password");
+    expect(problems()[0].services[0].isDown).toBe(true);
     await cluster.store.update((tx) => {
       const { spec, ...service } = cluster.service("web");
       const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
       tx.update("service", { ...service, spec: { ...spec, EndpointSpec } });
     });
     expect(problems()[0].title).toBe("Visitors can get around the rules of s_web");
+    expect(problems()[0].services[0].isDown).toBeUndefined();
   });
 });
 

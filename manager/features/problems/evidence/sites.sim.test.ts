@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { networkFor } from "../../../allocator/testing.ts";
+import { EDGE_REPORTS } from "../../sites/edge-reports.ts";
 import { FROZEN_TASKS } from "../tasks/frozen-tasks.ts";
 import { FULL_MOUNTS } from "../tasks/full-mounts.ts";
 import { EVIDENCE, EvidenceBoard } from "./board.ts";
@@ -209,6 +210,26 @@ test.each([
   const problems = await after(3);
   expect(problems.map(({ kind, impact }) => impact.summary ?? kind)).toEqual(kinds);
   expect(stateOf(cluster, "shop")).toBe(state);
+});
+
+test.each([
+  ["one of two edges", ["a"], "degraded"],
+  ["both edges", ["a", "b"], "down"],
+])("the verdict of a site whose requests fail, with %s broken", async (_, broken, state) => {
+  const { cluster, report, after } = await start();
+  const stateOf = (id) => ({ state: broken.includes(id) ? "failed" : "running", problem: "" });
+  cluster.views.publish(EDGE_REPORTS, { stateOf }, new AbortController().signal);
+  await cluster.changeNode("b", { spec: { Labels: { "skep.edge": "on" } } });
+  report("no-connection");
+  report(undefined, { edge: "b", state: "ok" });
+  const problems = (await after(20)).filter(({ kind }) => kind !== "certificate");
+  expect(problems).toMatchObject([{ kind: "edge", severity: "critical" }]);
+  expect(
+    cluster
+      .manager()
+      .verdicts()
+      .find(({ name }) => name === "shop").state,
+  ).toBe(state);
 });
 
 test("an application's outage outlasts a restart of the edge's skepd", async () => {

@@ -32,19 +32,22 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
       severity: "critical",
       startedMs: scene.now - RULES_MS,
       next: { text: "Fix the cause. The rules then work.", command: sh`skep http ls` },
-      services: [serviceSubject(site)],
       ...ownedBy([site.owner]),
     });
   });
 }
 
-function tell(tx: ReadTx, site: Service): Pick<Finding, "title" | "cause"> | undefined {
-  const { name } = serviceSubject(site);
+type Told = Pick<Finding, "title" | "cause" | "services">;
+
+function tell(tx: ReadTx, site: Service): Told | undefined {
+  const subject = serviceSubject(site);
   const [way] = openWays(tx, site);
   if (way !== undefined) {
-    return { title: `Visitors can get around the rules of ${name}`, cause: sentence(way) };
+    const title = `Visitors can get around the rules of ${subject.name}`;
+    return { title, cause: sentence(way), services: [subject] };
   }
   const problem = usersProblem(tx, site);
   if (problem === undefined) return undefined;
-  return { title: `The site ${name} refuses every password`, cause: sentence(problem) };
+  const title = `The site ${subject.name} refuses every password`;
+  return { title, cause: sentence(problem), services: [{ ...subject, isDown: true }] };
 }
