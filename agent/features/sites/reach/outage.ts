@@ -6,7 +6,10 @@
 import { OUTAGE_MS } from "../../../../shared/features/sites/reach.ts";
 import type { RequestCounts } from "../haproxy/answers.ts";
 
-/** How the edge's own request has ended. `absent` is a 404, and `maintenance` a 503 with `Retry-After`. */
+/**
+ * How the edge's own request has ended. `absent` is a 404 or 501, and `maintenance` a 503 with
+ * `Retry-After`.
+ */
 export type Reply = "works" | "absent" | "maintenance" | "error" | "silent";
 
 export type OutageCause = "maintenance" | "all-errors" | "all-waiting";

@@ -20,6 +20,7 @@ const ANSWERS = [
   [200, {}, "works"],
   [401, {}, "works"],
   [404, {}, "absent"],
+  [501, {}, "absent"],
   [500, { "retry-after": "5" }, "error"],
   [503, {}, "error"],
   [503, { "retry-after": "120" }, "maintenance"],

@@ -48,7 +48,8 @@ function replyOn(socket: Socket, route: HttpRoute, limit: AbortSignal): Promise<
 }
 
 function replyOf(status = 500, headers: IncomingHttpHeaders): Reply {
-  if (status === 404) return "absent";
+  // A server that only takes POST may answer any GET with 501, however well it works.
+  if (status === 404 || status === 501) return "absent";
   if (status < 500) return "works";
   return status === 503 && headers["retry-after"] !== undefined ? "maintenance" : "error";
 }
