@@ -44,7 +44,7 @@ test.each([
     "Down critical 1 of 1",
     {},
     [runs],
-    [problem("edge", { services: [{ id: "s1", isDown: true }] })],
+    [problem("edge"), problem("edge", { services: [{ id: "s1", isDown: true }] })],
   ],
   ["Degraded critical 1 of 1", {}, [runs], [problem("edge")]],
   ["Down critical 0 of 1", update("paused"), [failed], [problem("update")]],

@@ -1,6 +1,7 @@
 /** Finds edges that are broken, and sites without an edge. */
 
 import { EDGE_LABEL, isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
+import { isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "../../checks/wording.ts";
@@ -31,7 +32,10 @@ export function edgeFindings(scene: Scene): readonly Finding[] {
     return [{ ...base, ...told, ...harm, key: "edge", aliases: [], next }];
   }
   const all = edges.map((node) => ({ node, ...statusOfEdge(node, reports) }));
-  const isOut = all.every(({ State }) => State !== "running");
+  // The proxy of an edge whose machine answers serves on without skepd.
+  const isOut = all.every(
+    ({ node, State }) => State !== "running" && !(State === "unknown" && isAnswering(node)),
+  );
   const broken = all.filter(({ node, State, Problem }) => {
     if (node.status.state === "down") return false;
     const isUnknown = State === "unknown";

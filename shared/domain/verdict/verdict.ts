@@ -89,7 +89,7 @@ export function verdictOf(
   const ready = Math.min(replicas.ready, ...steady);
   const own = byTasks(service, replicas, nodeOf);
   const isDown =
-    problem?.services.some((one) => one.id === id && one.isDown) ||
+    (problem !== undefined && callsDown(problem, id)) ||
     (ready === 0 && !replicas.gaps.some((gap) => isUnseen(gap, nodeOf)));
   const hasOwnReason = isShort(replicas) && steady.length === 0;
   const [state, reason, isOk = false] =
@@ -116,7 +116,7 @@ function problemOf(
   replicas: Replicas,
   problems: readonly Problem[],
 ): Problem | undefined {
-  return problems.find(({ kind, severity, services }) => {
+  const explaining = problems.filter(({ kind, severity, services }) => {
     const named = services.find((one) => one.id === id);
     if (named === undefined) return false;
     if (kind === "edge") return severity === "critical" && replicas.ready > 0;
@@ -127,6 +127,11 @@ function problemOf(
     if (["lost-node", "reboot", "engine"].includes(kind) || isOver) return isShort(replicas);
     return PROBLEMS_OF_TASKS.includes(kind);
   });
+  return explaining.find((problem) => callsDown(problem, id)) ?? explaining[0];
+}
+
+function callsDown({ services }: Problem, id: string): boolean {
+  return services.some((one) => one.id === id && one.isDown);
 }
 
 function byProblem(

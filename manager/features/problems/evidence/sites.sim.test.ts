@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { networkFor } from "../../../allocator/testing.ts";
 import { EDGE_REPORTS } from "../../sites/edge-reports.ts";
+import { edgeFindings } from "../../sites/problems.ts";
 import { FROZEN_TASKS } from "../tasks/frozen-tasks.ts";
 import { FULL_MOUNTS } from "../tasks/full-mounts.ts";
 import { EVIDENCE, EvidenceBoard } from "./board.ts";
@@ -230,6 +231,20 @@ test.each([
       .verdicts()
       .find(({ name }) => name === "shop").state,
   ).toBe(state);
+});
+
+test("a broken edge takes no site down while another's machine answers without skepd", async () => {
+  const { cluster } = await start();
+  const stateOf = (id) => (id === "a" ? { state: "failed", problem: "" } : undefined);
+  const views = { read: () => ({ stateOf }) };
+  const severityWith = (status) =>
+    cluster.store.view((real) => {
+      const [a, b] = ["a", "b"].map((id) => real.get("node", id));
+      const tx = { by: real.by.bind(real), all: () => [a, { ...b, spec: a.spec, status }] };
+      return edgeFindings({ tx, views, now: 0, hasLasted: () => true })[0].severity;
+    });
+  expect(severityWith({ state: "down", witness: "host-c" })).toBe("warning");
+  expect(severityWith({ state: "down" })).toBe("critical");
 });
 
 test("an application's outage outlasts a restart of the edge's skepd", async () => {

@@ -1,6 +1,7 @@
 /** Finds protected sites that have a way around their rules, or that nobody can enter. */
 
 import type { Service } from "../../../../shared/domain/objects.ts";
+import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import {
   type Finding,
@@ -49,5 +50,5 @@ function tell(tx: ReadTx, site: Service): Told | undefined {
   const problem = usersProblem(tx, site);
   if (problem === undefined) return undefined;
   const title = `The site ${subject.name} refuses every password`;
-  return { title, cause: sentence(problem), services: [{ ...subject, isDown: true }] };
+  return { title, cause: sentence(problem), services: [{ ...subject, isDown: !isStopped(site) }] };
 }
