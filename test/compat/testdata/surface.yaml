@@ -1,5 +1,5 @@
 # A release's public surface: see ../surface/README.md. Do not edit.
-release: 0.6.0
+release: 0.7.0
 "* /configs/*":
   takes:
     role: '"admin"'
@@ -87,6 +87,13 @@ DELETE /skep/v1/plans/{}:
 DELETE /skep/v1/plans/{}/docker/*:
   takes:
     role: '"admin" | "deploy"'
+DELETE /skep/v1/previews/{}:
+  takes:
+    role: '"admin" | "deploy"'
+    query unused: optional string
+  gives:
+    status: "200"
+    answer: object
 DELETE /skep/v1/receivers/{}:
   takes:
     role: '"admin"'
@@ -94,6 +101,20 @@ DELETE /skep/v1/receivers/{}:
     status: "200"
     answer: object
     answer.Name: string
+DELETE /skep/v1/stacks/{}/preview-settings:
+  takes:
+    role: '"admin"'
+  gives:
+    status: "200"
+    answer: object
+DELETE /skep/v1/stacks/{}/variables:
+  takes:
+    role: '"admin" | "deploy"'
+  gives:
+    status: "200"
+    answer: object
+    answer.Removed: array
+    answer.Removed[]: optional string
 DELETE /skep/v1/ui/tokens/{}:
   takes:
     role: '"admin"'
@@ -229,7 +250,7 @@ GET /skep/v1/access/port:
     answer.Managers[]: optional object
     answer.Managers[].Address: string
     answer.Managers[].Error: optional string
-    answer.Managers[].ID: optional string
+    answer.Managers[].ID: string
     answer.Managers[].Names: array
     answer.Managers[].Names[]: optional string
     answer.Managers[].Node: string
@@ -401,6 +422,8 @@ GET /skep/v1/command-start:
     answer: object
     answer.Count: number
     answer.Index: number
+    answer.WithVariables: optional array
+    answer.WithVariables[]: optional string
 GET /skep/v1/configs/{}/history:
   takes:
     role: '"admin" | "deploy" | "read"'
@@ -450,9 +473,11 @@ GET /skep/v1/evidence:
     answer.evidence[].kind: '"commit" | "disk" | "loop" | "network" | "path" | "site"'
     answer.evidence[].node: optional object
     answer.evidence[].node.id: string
+    answer.evidence[].node.isDown: optional boolean
     answer.evidence[].node.isUnreachable: optional boolean
     answer.evidence[].node.name: string
     answer.evidence[].node.owner: optional string
+    answer.evidence[].node.steadyReplicas: optional number
     answer.evidence[].state: '"failing" | "not-checked" | "ok" | "overdue"'
     answer.evidence[].subject: optional string
 GET /skep/v1/http:
@@ -462,6 +487,12 @@ GET /skep/v1/http:
     status: "200"
     answer: object
     answer.AccessLog: boolean
+    answer.Claims: optional array
+    answer.Claims[]: optional object
+    answer.Claims[].Place: string
+    answer.Claims[].Rules: array
+    answer.Claims[].Rules[]: optional string
+    answer.Claims[].Service: string
     answer.Edges: array
     answer.Edges[]: optional object
     answer.Edges[].Addr: string
@@ -536,6 +567,40 @@ GET /skep/v1/http/addresses:
     answer.Addresses[].Interface: optional string
     answer.Addresses[].Problem: string
     answer.Addresses[].Script: boolean
+GET /skep/v1/http/logs:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+    query name: optional string
+    query name, repeated: optional any
+    query status: optional string
+    query status, repeated: optional any
+    query slower: optional string
+    query grep: optional string
+    query fixed: optional boolean
+    query ignore-case: optional boolean
+    query since: optional string
+    query until: optional string
+    query last: optional number
+  gives:
+    status: "200"
+    answer: object
+    answer.createdMs: optional number
+    answer.host: optional string
+    answer.id: optional string
+    answer.isRemoved: optional boolean
+    answer.kind: '"dropped" | "end" | "line" | "missing" | "start" | "task"'
+    answer.node: optional string
+    answer.nowMs: optional number
+    answer.runOf: optional string
+    answer.service: optional string
+    answer.serviceId: optional string
+    answer.slot: optional number
+    answer.stack: optional string
+    answer.stream: optional "stderr" | "stdout"
+    answer.task: optional string
+    answer.text: optional string
+    answer.time: optional string
+    answer.version: optional number
 GET /skep/v1/images:
   takes:
     role: '"admin"'
@@ -604,6 +669,7 @@ GET /skep/v1/live:
     answer.backups.cluster.mayBeOnCluster: boolean
     answer.backups.cluster.takenMs: number
     answer.backups.hasExempt: optional boolean
+    answer.backups.hasLocal: optional boolean
     answer.backups.isClusterScheduled: boolean
     answer.backups.stopped: optional number
     answer.backups.unsaved: number
@@ -632,12 +698,16 @@ GET /skep/v1/live:
     answer.changes.set.nodes[].description.os: string
     answer.changes.set.nodes[].engine: optional null | string
     answer.changes.set.nodes[].id: string
+    answer.changes.set.nodes[].isAnswering: optional boolean | null
     answer.changes.set.nodes[].labels: optional null | object
     answer.changes.set.nodes[].labels.*: optional string
     answer.changes.set.nodes[].memoryBytes: optional null | number
     answer.changes.set.nodes[].message: optional null | string
     answer.changes.set.nodes[].name: optional null | string
     answer.changes.set.nodes[].reachability: optional "leader" | "reachable" | "unreachable" | null
+    answer.changes.set.nodes[].reason: optional null | object
+    answer.changes.set.nodes[].reason.address: optional string
+    answer.changes.set.nodes[].reason.kind: '"address-gone" | "address-taken" | "left" | "lost" | "manager-moved" | "no-heartbeat" | "restored" | "shutdown"'
     answer.changes.set.nodes[].role: optional "manager" | "worker" | null
     answer.changes.set.nodes[].skep: optional null | string
     answer.changes.set.nodes[].state: optional "disconnected" | "down" | "ready" | "unknown" | null
@@ -671,6 +741,11 @@ GET /skep/v1/live:
     answer.changes.set.services[].update.canary: optional "promoted" | "replacing" | "waiting"
     answer.changes.set.services[].update.completedMs: optional number
     answer.changes.set.services[].update.message: string
+    answer.changes.set.services[].update.reason: optional object
+    answer.changes.set.services[].update.reason.detail: optional string
+    answer.changes.set.services[].update.reason.kind: '"awaits-services" | "canary-waits" | "no-place" | "ran-before" | "task-failed" | "timed-out"'
+    answer.changes.set.services[].update.reason.taskId: optional string
+    answer.changes.set.services[].update.reason.timeout: optional string
     answer.changes.set.services[].update.replaces: optional number
     answer.changes.set.services[].update.startedMs: number
     answer.changes.set.services[].update.state: '"completed" | "paused" | "rollback_completed" | "rollback_paused" | "rollback_started" | "updating"'
@@ -755,6 +830,10 @@ GET /skep/v1/live:
     answer.events[].lastMs: optional number
     answer.events[].node: optional string
     answer.events[].owner: optional string
+    answer.events[].parts: optional array
+    answer.events[].parts[]: optional object
+    answer.events[].parts[].atMs: number
+    answer.events[].parts[].text: string
     answer.events[].service: optional string
     answer.events[].task: optional string
     answer.events[].text: string
@@ -773,29 +852,116 @@ GET /skep/v1/live:
     answer.needReboot: optional array
     answer.needReboot[]: optional object
     answer.needReboot[].id: string
+    answer.needReboot[].isDown: optional boolean
     answer.needReboot[].isUnreachable: optional boolean
     answer.needReboot[].name: string
     answer.needReboot[].owner: optional string
+    answer.needReboot[].steadyReplicas: optional number
     answer.nodes: optional object
     answer.nodes.*: optional array
     answer.nodes.*[]: optional number
     answer.notices: optional array
     answer.notices[]: optional object
+    answer.notices[].command: optional string
     answer.notices[].kind: string
     answer.notices[].nodes: array
     answer.notices[].nodes[]: optional object
     answer.notices[].nodes[].id: string
+    answer.notices[].nodes[].isDown: optional boolean
     answer.notices[].nodes[].isUnreachable: optional boolean
     answer.notices[].nodes[].name: string
     answer.notices[].nodes[].owner: optional string
+    answer.notices[].nodes[].steadyReplicas: optional number
     answer.notices[].owner: optional string
     answer.notices[].services: array
     answer.notices[].services[]: optional object
     answer.notices[].services[].id: string
+    answer.notices[].services[].isDown: optional boolean
     answer.notices[].services[].isUnreachable: optional boolean
     answer.notices[].services[].name: string
     answer.notices[].services[].owner: optional string
+    answer.notices[].services[].steadyReplicas: optional number
     answer.notices[].text: string
+    answer.notices[].title: optional string
+    answer.previewProblems: optional array
+    answer.previewProblems[]: optional object
+    answer.previewProblems[].cause: string
+    answer.previewProblems[].consequences: array
+    answer.previewProblems[].consequences[]: optional object
+    answer.previewProblems[].consequences[].service: optional string
+    answer.previewProblems[].consequences[].text: string
+    answer.previewProblems[].endedMs: optional number
+    answer.previewProblems[].evidence: object
+    answer.previewProblems[].evidence.deploy: optional object
+    answer.previewProblems[].evidence.deploy.atMs: number
+    answer.previewProblems[].evidence.deploy.by: optional string
+    answer.previewProblems[].evidence.deploy.changed: array
+    answer.previewProblems[].evidence.deploy.changed[]: optional string
+    answer.previewProblems[].evidence.deploy.stack: optional string
+    answer.previewProblems[].evidence.deploy.stackVersion: optional number
+    answer.previewProblems[].evidence.deploy.version: number
+    answer.previewProblems[].evidence.exitCode: optional number
+    answer.previewProblems[].evidence.healthOutput: optional string
+    answer.previewProblems[].evidence.logLines: optional array
+    answer.previewProblems[].evidence.logLines[]: optional string
+    answer.previewProblems[].evidence.outOfMemory: optional boolean
+    answer.previewProblems[].evidence.task: optional string
+    answer.previewProblems[].id: string
+    answer.previewProblems[].impact: optional object
+    answer.previewProblems[].impact.outages: optional array
+    answer.previewProblems[].impact.outages[]: optional object
+    answer.previewProblems[].impact.outages[].endedMs: optional number
+    answer.previewProblems[].impact.outages[].name: string
+    answer.previewProblems[].impact.outages[].node: optional string
+    answer.previewProblems[].impact.outages[].service: string
+    answer.previewProblems[].impact.outages[].startedMs: number
+    answer.previewProblems[].impact.outlook: string
+    answer.previewProblems[].impact.summary: optional string
+    answer.previewProblems[].isExpected: optional boolean
+    answer.previewProblems[].isOfPreview: optional boolean
+    answer.previewProblems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.previewProblems[].lostManagers: optional array
+    answer.previewProblems[].lostManagers[]: optional string
+    answer.previewProblems[].needsAction: optional boolean
+    answer.previewProblems[].next: object
+    answer.previewProblems[].next.alternatives: optional array
+    answer.previewProblems[].next.alternatives[]: optional object
+    answer.previewProblems[].next.alternatives[].command: string
+    answer.previewProblems[].next.alternatives[].loses: optional string
+    answer.previewProblems[].next.alternatives[].runsOn: optional object
+    answer.previewProblems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.previewProblems[].next.alternatives[].runsOn.node: optional object
+    answer.previewProblems[].next.alternatives[].runsOn.node.id: string
+    answer.previewProblems[].next.alternatives[].runsOn.node.name: string
+    answer.previewProblems[].next.alternatives[].text: string
+    answer.previewProblems[].next.command: optional string
+    answer.previewProblems[].next.intro: optional string
+    answer.previewProblems[].next.runsOn: optional object
+    answer.previewProblems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.previewProblems[].next.runsOn.node: optional object
+    answer.previewProblems[].next.runsOn.node.id: string
+    answer.previewProblems[].next.runsOn.node.name: string
+    answer.previewProblems[].next.text: string
+    answer.previewProblems[].nodes: array
+    answer.previewProblems[].nodes[]: optional object
+    answer.previewProblems[].nodes[].id: string
+    answer.previewProblems[].nodes[].isDown: optional boolean
+    answer.previewProblems[].nodes[].isUnreachable: optional boolean
+    answer.previewProblems[].nodes[].name: string
+    answer.previewProblems[].nodes[].owner: optional string
+    answer.previewProblems[].nodes[].steadyReplicas: optional number
+    answer.previewProblems[].owner: optional string
+    answer.previewProblems[].services: array
+    answer.previewProblems[].services[]: optional object
+    answer.previewProblems[].services[].id: string
+    answer.previewProblems[].services[].isDown: optional boolean
+    answer.previewProblems[].services[].isUnreachable: optional boolean
+    answer.previewProblems[].services[].name: string
+    answer.previewProblems[].services[].owner: optional string
+    answer.previewProblems[].services[].steadyReplicas: optional number
+    answer.previewProblems[].severity: '"critical" | "warning"'
+    answer.previewProblems[].startedMs: number
+    answer.previewProblems[].title: string
     answer.problems: optional array
     answer.problems[]: optional object
     answer.problems[].cause: string
@@ -831,7 +997,8 @@ GET /skep/v1/live:
     answer.problems[].impact.outlook: string
     answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].isOfPreview: optional boolean
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
     answer.problems[].lostManagers: optional array
     answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
@@ -857,16 +1024,20 @@ GET /skep/v1/live:
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isDown: optional boolean
     answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
+    answer.problems[].nodes[].steadyReplicas: optional number
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isDown: optional boolean
     answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
+    answer.problems[].services[].steadyReplicas: optional number
     answer.problems[].severity: '"critical" | "warning"'
     answer.problems[].startedMs: number
     answer.problems[].title: string
@@ -883,6 +1054,239 @@ GET /skep/v1/live:
     answer.services[].state: '"asleep" | "degraded" | "down" | "ended" | "starting" | "stopped" | "updating" | "well"'
     answer.services[].wanted: number
     answer.settling: optional boolean
+    answer.shown: optional object
+    answer.shown.atMs: number
+    answer.shown.backups: optional object
+    answer.shown.backups.cluster: optional object
+    answer.shown.backups.cluster.lacksVolumes: boolean
+    answer.shown.backups.cluster.mayBeOnCluster: boolean
+    answer.shown.backups.cluster.takenMs: number
+    answer.shown.backups.hasExempt: optional boolean
+    answer.shown.backups.hasLocal: optional boolean
+    answer.shown.backups.isClusterScheduled: boolean
+    answer.shown.backups.stopped: optional number
+    answer.shown.backups.unsaved: number
+    answer.shown.backups.unsavedNames: array
+    answer.shown.backups.unsavedNames[]: optional string
+    answer.shown.backups.volumes: number
+    answer.shown.cluster: string
+    answer.shown.indispensable: optional object
+    answer.shown.indispensable.nodes: array
+    answer.shown.indispensable.nodes[]: optional string
+    answer.shown.indispensable.soleImages: optional array
+    answer.shown.indispensable.soleImages[]: optional object
+    answer.shown.indispensable.soleImages[].name: string
+    answer.shown.indispensable.soleImages[].nodeId: string
+    answer.shown.indispensable.soleImages[].why: string
+    answer.shown.indispensable.text: string
+    answer.shown.needReboot: optional array
+    answer.shown.needReboot[]: optional object
+    answer.shown.needReboot[].id: string
+    answer.shown.needReboot[].isDown: optional boolean
+    answer.shown.needReboot[].isUnreachable: optional boolean
+    answer.shown.needReboot[].name: string
+    answer.shown.needReboot[].owner: optional string
+    answer.shown.needReboot[].steadyReplicas: optional number
+    answer.shown.notices: optional array
+    answer.shown.notices[]: optional object
+    answer.shown.notices[].command: optional string
+    answer.shown.notices[].kind: string
+    answer.shown.notices[].nodes: array
+    answer.shown.notices[].nodes[]: optional object
+    answer.shown.notices[].nodes[].id: string
+    answer.shown.notices[].nodes[].isDown: optional boolean
+    answer.shown.notices[].nodes[].isUnreachable: optional boolean
+    answer.shown.notices[].nodes[].name: string
+    answer.shown.notices[].nodes[].owner: optional string
+    answer.shown.notices[].nodes[].steadyReplicas: optional number
+    answer.shown.notices[].owner: optional string
+    answer.shown.notices[].services: array
+    answer.shown.notices[].services[]: optional object
+    answer.shown.notices[].services[].id: string
+    answer.shown.notices[].services[].isDown: optional boolean
+    answer.shown.notices[].services[].isUnreachable: optional boolean
+    answer.shown.notices[].services[].name: string
+    answer.shown.notices[].services[].owner: optional string
+    answer.shown.notices[].services[].steadyReplicas: optional number
+    answer.shown.notices[].text: string
+    answer.shown.notices[].title: optional string
+    answer.shown.previewProblems: optional array
+    answer.shown.previewProblems[]: optional object
+    answer.shown.previewProblems[].cause: string
+    answer.shown.previewProblems[].consequences: array
+    answer.shown.previewProblems[].consequences[]: optional object
+    answer.shown.previewProblems[].consequences[].service: optional string
+    answer.shown.previewProblems[].consequences[].text: string
+    answer.shown.previewProblems[].endedMs: optional number
+    answer.shown.previewProblems[].evidence: object
+    answer.shown.previewProblems[].evidence.deploy: optional object
+    answer.shown.previewProblems[].evidence.deploy.atMs: number
+    answer.shown.previewProblems[].evidence.deploy.by: optional string
+    answer.shown.previewProblems[].evidence.deploy.changed: array
+    answer.shown.previewProblems[].evidence.deploy.changed[]: optional string
+    answer.shown.previewProblems[].evidence.deploy.stack: optional string
+    answer.shown.previewProblems[].evidence.deploy.stackVersion: optional number
+    answer.shown.previewProblems[].evidence.deploy.version: number
+    answer.shown.previewProblems[].evidence.exitCode: optional number
+    answer.shown.previewProblems[].evidence.healthOutput: optional string
+    answer.shown.previewProblems[].evidence.logLines: optional array
+    answer.shown.previewProblems[].evidence.logLines[]: optional string
+    answer.shown.previewProblems[].evidence.outOfMemory: optional boolean
+    answer.shown.previewProblems[].evidence.task: optional string
+    answer.shown.previewProblems[].id: string
+    answer.shown.previewProblems[].impact: optional object
+    answer.shown.previewProblems[].impact.outages: optional array
+    answer.shown.previewProblems[].impact.outages[]: optional object
+    answer.shown.previewProblems[].impact.outages[].endedMs: optional number
+    answer.shown.previewProblems[].impact.outages[].name: string
+    answer.shown.previewProblems[].impact.outages[].node: optional string
+    answer.shown.previewProblems[].impact.outages[].service: string
+    answer.shown.previewProblems[].impact.outages[].startedMs: number
+    answer.shown.previewProblems[].impact.outlook: string
+    answer.shown.previewProblems[].impact.summary: optional string
+    answer.shown.previewProblems[].isExpected: optional boolean
+    answer.shown.previewProblems[].isOfPreview: optional boolean
+    answer.shown.previewProblems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.shown.previewProblems[].lostManagers: optional array
+    answer.shown.previewProblems[].lostManagers[]: optional string
+    answer.shown.previewProblems[].needsAction: optional boolean
+    answer.shown.previewProblems[].next: object
+    answer.shown.previewProblems[].next.alternatives: optional array
+    answer.shown.previewProblems[].next.alternatives[]: optional object
+    answer.shown.previewProblems[].next.alternatives[].command: string
+    answer.shown.previewProblems[].next.alternatives[].loses: optional string
+    answer.shown.previewProblems[].next.alternatives[].runsOn: optional object
+    answer.shown.previewProblems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node: optional object
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node.id: string
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node.name: string
+    answer.shown.previewProblems[].next.alternatives[].text: string
+    answer.shown.previewProblems[].next.command: optional string
+    answer.shown.previewProblems[].next.intro: optional string
+    answer.shown.previewProblems[].next.runsOn: optional object
+    answer.shown.previewProblems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.previewProblems[].next.runsOn.node: optional object
+    answer.shown.previewProblems[].next.runsOn.node.id: string
+    answer.shown.previewProblems[].next.runsOn.node.name: string
+    answer.shown.previewProblems[].next.text: string
+    answer.shown.previewProblems[].nodes: array
+    answer.shown.previewProblems[].nodes[]: optional object
+    answer.shown.previewProblems[].nodes[].id: string
+    answer.shown.previewProblems[].nodes[].isDown: optional boolean
+    answer.shown.previewProblems[].nodes[].isUnreachable: optional boolean
+    answer.shown.previewProblems[].nodes[].name: string
+    answer.shown.previewProblems[].nodes[].owner: optional string
+    answer.shown.previewProblems[].nodes[].steadyReplicas: optional number
+    answer.shown.previewProblems[].owner: optional string
+    answer.shown.previewProblems[].services: array
+    answer.shown.previewProblems[].services[]: optional object
+    answer.shown.previewProblems[].services[].id: string
+    answer.shown.previewProblems[].services[].isDown: optional boolean
+    answer.shown.previewProblems[].services[].isUnreachable: optional boolean
+    answer.shown.previewProblems[].services[].name: string
+    answer.shown.previewProblems[].services[].owner: optional string
+    answer.shown.previewProblems[].services[].steadyReplicas: optional number
+    answer.shown.previewProblems[].severity: '"critical" | "warning"'
+    answer.shown.previewProblems[].startedMs: number
+    answer.shown.previewProblems[].title: string
+    answer.shown.problems: array
+    answer.shown.problems[]: optional object
+    answer.shown.problems[].cause: string
+    answer.shown.problems[].consequences: array
+    answer.shown.problems[].consequences[]: optional object
+    answer.shown.problems[].consequences[].service: optional string
+    answer.shown.problems[].consequences[].text: string
+    answer.shown.problems[].endedMs: optional number
+    answer.shown.problems[].evidence: object
+    answer.shown.problems[].evidence.deploy: optional object
+    answer.shown.problems[].evidence.deploy.atMs: number
+    answer.shown.problems[].evidence.deploy.by: optional string
+    answer.shown.problems[].evidence.deploy.changed: array
+    answer.shown.problems[].evidence.deploy.changed[]: optional string
+    answer.shown.problems[].evidence.deploy.stack: optional string
+    answer.shown.problems[].evidence.deploy.stackVersion: optional number
+    answer.shown.problems[].evidence.deploy.version: number
+    answer.shown.problems[].evidence.exitCode: optional number
+    answer.shown.problems[].evidence.healthOutput: optional string
+    answer.shown.problems[].evidence.logLines: optional array
+    answer.shown.problems[].evidence.logLines[]: optional string
+    answer.shown.problems[].evidence.outOfMemory: optional boolean
+    answer.shown.problems[].evidence.task: optional string
+    answer.shown.problems[].id: string
+    answer.shown.problems[].impact: optional object
+    answer.shown.problems[].impact.outages: optional array
+    answer.shown.problems[].impact.outages[]: optional object
+    answer.shown.problems[].impact.outages[].endedMs: optional number
+    answer.shown.problems[].impact.outages[].name: string
+    answer.shown.problems[].impact.outages[].node: optional string
+    answer.shown.problems[].impact.outages[].service: string
+    answer.shown.problems[].impact.outages[].startedMs: number
+    answer.shown.problems[].impact.outlook: string
+    answer.shown.problems[].impact.summary: optional string
+    answer.shown.problems[].isExpected: optional boolean
+    answer.shown.problems[].isOfPreview: optional boolean
+    answer.shown.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.shown.problems[].lostManagers: optional array
+    answer.shown.problems[].lostManagers[]: optional string
+    answer.shown.problems[].needsAction: optional boolean
+    answer.shown.problems[].next: object
+    answer.shown.problems[].next.alternatives: optional array
+    answer.shown.problems[].next.alternatives[]: optional object
+    answer.shown.problems[].next.alternatives[].command: string
+    answer.shown.problems[].next.alternatives[].loses: optional string
+    answer.shown.problems[].next.alternatives[].runsOn: optional object
+    answer.shown.problems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.problems[].next.alternatives[].runsOn.node: optional object
+    answer.shown.problems[].next.alternatives[].runsOn.node.id: string
+    answer.shown.problems[].next.alternatives[].runsOn.node.name: string
+    answer.shown.problems[].next.alternatives[].text: string
+    answer.shown.problems[].next.command: optional string
+    answer.shown.problems[].next.intro: optional string
+    answer.shown.problems[].next.runsOn: optional object
+    answer.shown.problems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.problems[].next.runsOn.node: optional object
+    answer.shown.problems[].next.runsOn.node.id: string
+    answer.shown.problems[].next.runsOn.node.name: string
+    answer.shown.problems[].next.text: string
+    answer.shown.problems[].nodes: array
+    answer.shown.problems[].nodes[]: optional object
+    answer.shown.problems[].nodes[].id: string
+    answer.shown.problems[].nodes[].isDown: optional boolean
+    answer.shown.problems[].nodes[].isUnreachable: optional boolean
+    answer.shown.problems[].nodes[].name: string
+    answer.shown.problems[].nodes[].owner: optional string
+    answer.shown.problems[].nodes[].steadyReplicas: optional number
+    answer.shown.problems[].owner: optional string
+    answer.shown.problems[].services: array
+    answer.shown.problems[].services[]: optional object
+    answer.shown.problems[].services[].id: string
+    answer.shown.problems[].services[].isDown: optional boolean
+    answer.shown.problems[].services[].isUnreachable: optional boolean
+    answer.shown.problems[].services[].name: string
+    answer.shown.problems[].services[].owner: optional string
+    answer.shown.problems[].services[].steadyReplicas: optional number
+    answer.shown.problems[].severity: '"critical" | "warning"'
+    answer.shown.problems[].startedMs: number
+    answer.shown.problems[].title: string
+    answer.shown.services: optional array
+    answer.shown.services[]: optional object
+    answer.shown.services[].id: string
+    answer.shown.services[].isOk: boolean
+    answer.shown.services[].name: string
+    answer.shown.services[].problem: optional string
+    answer.shown.services[].ready: number
+    answer.shown.services[].reason: string
+    answer.shown.services[].state: '"asleep" | "degraded" | "down" | "ended" | "starting" | "stopped" | "updating" | "well"'
+    answer.shown.services[].wanted: number
+    answer.shown.settling: optional boolean
+    answer.shown.stacks: optional array
+    answer.shown.stacks[]: optional string
+    answer.shown.twinWriters: optional array
+    answer.shown.twinWriters[]: optional object
+    answer.shown.twinWriters[].owner: optional string
+    answer.shown.twinWriters[].services: array
+    answer.shown.twinWriters[].services[]: optional string
+    answer.shown.twinWriters[].storage: string
     answer.stacks: optional array
     answer.stacks[]: optional string
     answer.state: optional object
@@ -899,12 +1303,16 @@ GET /skep/v1/live:
     answer.state.nodes[].description.os: string
     answer.state.nodes[].engine: string
     answer.state.nodes[].id: string
+    answer.state.nodes[].isAnswering: optional boolean
     answer.state.nodes[].labels: object
     answer.state.nodes[].labels.*: optional string
     answer.state.nodes[].memoryBytes: number
     answer.state.nodes[].message: optional string
     answer.state.nodes[].name: string
     answer.state.nodes[].reachability: optional "leader" | "reachable" | "unreachable"
+    answer.state.nodes[].reason: optional object
+    answer.state.nodes[].reason.address: optional string
+    answer.state.nodes[].reason.kind: '"address-gone" | "address-taken" | "left" | "lost" | "manager-moved" | "no-heartbeat" | "restored" | "shutdown"'
     answer.state.nodes[].role: '"manager" | "worker"'
     answer.state.nodes[].skep: string
     answer.state.nodes[].state: '"disconnected" | "down" | "ready" | "unknown"'
@@ -938,6 +1346,11 @@ GET /skep/v1/live:
     answer.state.services[].update.canary: optional "promoted" | "replacing" | "waiting"
     answer.state.services[].update.completedMs: optional number
     answer.state.services[].update.message: string
+    answer.state.services[].update.reason: optional object
+    answer.state.services[].update.reason.detail: optional string
+    answer.state.services[].update.reason.kind: '"awaits-services" | "canary-waits" | "no-place" | "ran-before" | "task-failed" | "timed-out"'
+    answer.state.services[].update.reason.taskId: optional string
+    answer.state.services[].update.reason.timeout: optional string
     answer.state.services[].update.replaces: optional number
     answer.state.services[].update.startedMs: number
     answer.state.services[].update.state: '"completed" | "paused" | "rollback_completed" | "rollback_paused" | "rollback_started" | "updating"'
@@ -1053,6 +1466,239 @@ GET /skep/v1/live/at:
     answer.atMs: number
     answer.index: number
     answer.kind: '"state"'
+    answer.shown: optional object
+    answer.shown.atMs: number
+    answer.shown.backups: optional object
+    answer.shown.backups.cluster: optional object
+    answer.shown.backups.cluster.lacksVolumes: boolean
+    answer.shown.backups.cluster.mayBeOnCluster: boolean
+    answer.shown.backups.cluster.takenMs: number
+    answer.shown.backups.hasExempt: optional boolean
+    answer.shown.backups.hasLocal: optional boolean
+    answer.shown.backups.isClusterScheduled: boolean
+    answer.shown.backups.stopped: optional number
+    answer.shown.backups.unsaved: number
+    answer.shown.backups.unsavedNames: array
+    answer.shown.backups.unsavedNames[]: optional string
+    answer.shown.backups.volumes: number
+    answer.shown.cluster: string
+    answer.shown.indispensable: optional object
+    answer.shown.indispensable.nodes: array
+    answer.shown.indispensable.nodes[]: optional string
+    answer.shown.indispensable.soleImages: optional array
+    answer.shown.indispensable.soleImages[]: optional object
+    answer.shown.indispensable.soleImages[].name: string
+    answer.shown.indispensable.soleImages[].nodeId: string
+    answer.shown.indispensable.soleImages[].why: string
+    answer.shown.indispensable.text: string
+    answer.shown.needReboot: optional array
+    answer.shown.needReboot[]: optional object
+    answer.shown.needReboot[].id: string
+    answer.shown.needReboot[].isDown: optional boolean
+    answer.shown.needReboot[].isUnreachable: optional boolean
+    answer.shown.needReboot[].name: string
+    answer.shown.needReboot[].owner: optional string
+    answer.shown.needReboot[].steadyReplicas: optional number
+    answer.shown.notices: optional array
+    answer.shown.notices[]: optional object
+    answer.shown.notices[].command: optional string
+    answer.shown.notices[].kind: string
+    answer.shown.notices[].nodes: array
+    answer.shown.notices[].nodes[]: optional object
+    answer.shown.notices[].nodes[].id: string
+    answer.shown.notices[].nodes[].isDown: optional boolean
+    answer.shown.notices[].nodes[].isUnreachable: optional boolean
+    answer.shown.notices[].nodes[].name: string
+    answer.shown.notices[].nodes[].owner: optional string
+    answer.shown.notices[].nodes[].steadyReplicas: optional number
+    answer.shown.notices[].owner: optional string
+    answer.shown.notices[].services: array
+    answer.shown.notices[].services[]: optional object
+    answer.shown.notices[].services[].id: string
+    answer.shown.notices[].services[].isDown: optional boolean
+    answer.shown.notices[].services[].isUnreachable: optional boolean
+    answer.shown.notices[].services[].name: string
+    answer.shown.notices[].services[].owner: optional string
+    answer.shown.notices[].services[].steadyReplicas: optional number
+    answer.shown.notices[].text: string
+    answer.shown.notices[].title: optional string
+    answer.shown.previewProblems: optional array
+    answer.shown.previewProblems[]: optional object
+    answer.shown.previewProblems[].cause: string
+    answer.shown.previewProblems[].consequences: array
+    answer.shown.previewProblems[].consequences[]: optional object
+    answer.shown.previewProblems[].consequences[].service: optional string
+    answer.shown.previewProblems[].consequences[].text: string
+    answer.shown.previewProblems[].endedMs: optional number
+    answer.shown.previewProblems[].evidence: object
+    answer.shown.previewProblems[].evidence.deploy: optional object
+    answer.shown.previewProblems[].evidence.deploy.atMs: number
+    answer.shown.previewProblems[].evidence.deploy.by: optional string
+    answer.shown.previewProblems[].evidence.deploy.changed: array
+    answer.shown.previewProblems[].evidence.deploy.changed[]: optional string
+    answer.shown.previewProblems[].evidence.deploy.stack: optional string
+    answer.shown.previewProblems[].evidence.deploy.stackVersion: optional number
+    answer.shown.previewProblems[].evidence.deploy.version: number
+    answer.shown.previewProblems[].evidence.exitCode: optional number
+    answer.shown.previewProblems[].evidence.healthOutput: optional string
+    answer.shown.previewProblems[].evidence.logLines: optional array
+    answer.shown.previewProblems[].evidence.logLines[]: optional string
+    answer.shown.previewProblems[].evidence.outOfMemory: optional boolean
+    answer.shown.previewProblems[].evidence.task: optional string
+    answer.shown.previewProblems[].id: string
+    answer.shown.previewProblems[].impact: optional object
+    answer.shown.previewProblems[].impact.outages: optional array
+    answer.shown.previewProblems[].impact.outages[]: optional object
+    answer.shown.previewProblems[].impact.outages[].endedMs: optional number
+    answer.shown.previewProblems[].impact.outages[].name: string
+    answer.shown.previewProblems[].impact.outages[].node: optional string
+    answer.shown.previewProblems[].impact.outages[].service: string
+    answer.shown.previewProblems[].impact.outages[].startedMs: number
+    answer.shown.previewProblems[].impact.outlook: string
+    answer.shown.previewProblems[].impact.summary: optional string
+    answer.shown.previewProblems[].isExpected: optional boolean
+    answer.shown.previewProblems[].isOfPreview: optional boolean
+    answer.shown.previewProblems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.shown.previewProblems[].lostManagers: optional array
+    answer.shown.previewProblems[].lostManagers[]: optional string
+    answer.shown.previewProblems[].needsAction: optional boolean
+    answer.shown.previewProblems[].next: object
+    answer.shown.previewProblems[].next.alternatives: optional array
+    answer.shown.previewProblems[].next.alternatives[]: optional object
+    answer.shown.previewProblems[].next.alternatives[].command: string
+    answer.shown.previewProblems[].next.alternatives[].loses: optional string
+    answer.shown.previewProblems[].next.alternatives[].runsOn: optional object
+    answer.shown.previewProblems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node: optional object
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node.id: string
+    answer.shown.previewProblems[].next.alternatives[].runsOn.node.name: string
+    answer.shown.previewProblems[].next.alternatives[].text: string
+    answer.shown.previewProblems[].next.command: optional string
+    answer.shown.previewProblems[].next.intro: optional string
+    answer.shown.previewProblems[].next.runsOn: optional object
+    answer.shown.previewProblems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.previewProblems[].next.runsOn.node: optional object
+    answer.shown.previewProblems[].next.runsOn.node.id: string
+    answer.shown.previewProblems[].next.runsOn.node.name: string
+    answer.shown.previewProblems[].next.text: string
+    answer.shown.previewProblems[].nodes: array
+    answer.shown.previewProblems[].nodes[]: optional object
+    answer.shown.previewProblems[].nodes[].id: string
+    answer.shown.previewProblems[].nodes[].isDown: optional boolean
+    answer.shown.previewProblems[].nodes[].isUnreachable: optional boolean
+    answer.shown.previewProblems[].nodes[].name: string
+    answer.shown.previewProblems[].nodes[].owner: optional string
+    answer.shown.previewProblems[].nodes[].steadyReplicas: optional number
+    answer.shown.previewProblems[].owner: optional string
+    answer.shown.previewProblems[].services: array
+    answer.shown.previewProblems[].services[]: optional object
+    answer.shown.previewProblems[].services[].id: string
+    answer.shown.previewProblems[].services[].isDown: optional boolean
+    answer.shown.previewProblems[].services[].isUnreachable: optional boolean
+    answer.shown.previewProblems[].services[].name: string
+    answer.shown.previewProblems[].services[].owner: optional string
+    answer.shown.previewProblems[].services[].steadyReplicas: optional number
+    answer.shown.previewProblems[].severity: '"critical" | "warning"'
+    answer.shown.previewProblems[].startedMs: number
+    answer.shown.previewProblems[].title: string
+    answer.shown.problems: array
+    answer.shown.problems[]: optional object
+    answer.shown.problems[].cause: string
+    answer.shown.problems[].consequences: array
+    answer.shown.problems[].consequences[]: optional object
+    answer.shown.problems[].consequences[].service: optional string
+    answer.shown.problems[].consequences[].text: string
+    answer.shown.problems[].endedMs: optional number
+    answer.shown.problems[].evidence: object
+    answer.shown.problems[].evidence.deploy: optional object
+    answer.shown.problems[].evidence.deploy.atMs: number
+    answer.shown.problems[].evidence.deploy.by: optional string
+    answer.shown.problems[].evidence.deploy.changed: array
+    answer.shown.problems[].evidence.deploy.changed[]: optional string
+    answer.shown.problems[].evidence.deploy.stack: optional string
+    answer.shown.problems[].evidence.deploy.stackVersion: optional number
+    answer.shown.problems[].evidence.deploy.version: number
+    answer.shown.problems[].evidence.exitCode: optional number
+    answer.shown.problems[].evidence.healthOutput: optional string
+    answer.shown.problems[].evidence.logLines: optional array
+    answer.shown.problems[].evidence.logLines[]: optional string
+    answer.shown.problems[].evidence.outOfMemory: optional boolean
+    answer.shown.problems[].evidence.task: optional string
+    answer.shown.problems[].id: string
+    answer.shown.problems[].impact: optional object
+    answer.shown.problems[].impact.outages: optional array
+    answer.shown.problems[].impact.outages[]: optional object
+    answer.shown.problems[].impact.outages[].endedMs: optional number
+    answer.shown.problems[].impact.outages[].name: string
+    answer.shown.problems[].impact.outages[].node: optional string
+    answer.shown.problems[].impact.outages[].service: string
+    answer.shown.problems[].impact.outages[].startedMs: number
+    answer.shown.problems[].impact.outlook: string
+    answer.shown.problems[].impact.summary: optional string
+    answer.shown.problems[].isExpected: optional boolean
+    answer.shown.problems[].isOfPreview: optional boolean
+    answer.shown.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.shown.problems[].lostManagers: optional array
+    answer.shown.problems[].lostManagers[]: optional string
+    answer.shown.problems[].needsAction: optional boolean
+    answer.shown.problems[].next: object
+    answer.shown.problems[].next.alternatives: optional array
+    answer.shown.problems[].next.alternatives[]: optional object
+    answer.shown.problems[].next.alternatives[].command: string
+    answer.shown.problems[].next.alternatives[].loses: optional string
+    answer.shown.problems[].next.alternatives[].runsOn: optional object
+    answer.shown.problems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.problems[].next.alternatives[].runsOn.node: optional object
+    answer.shown.problems[].next.alternatives[].runsOn.node.id: string
+    answer.shown.problems[].next.alternatives[].runsOn.node.name: string
+    answer.shown.problems[].next.alternatives[].text: string
+    answer.shown.problems[].next.command: optional string
+    answer.shown.problems[].next.intro: optional string
+    answer.shown.problems[].next.runsOn: optional object
+    answer.shown.problems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.shown.problems[].next.runsOn.node: optional object
+    answer.shown.problems[].next.runsOn.node.id: string
+    answer.shown.problems[].next.runsOn.node.name: string
+    answer.shown.problems[].next.text: string
+    answer.shown.problems[].nodes: array
+    answer.shown.problems[].nodes[]: optional object
+    answer.shown.problems[].nodes[].id: string
+    answer.shown.problems[].nodes[].isDown: optional boolean
+    answer.shown.problems[].nodes[].isUnreachable: optional boolean
+    answer.shown.problems[].nodes[].name: string
+    answer.shown.problems[].nodes[].owner: optional string
+    answer.shown.problems[].nodes[].steadyReplicas: optional number
+    answer.shown.problems[].owner: optional string
+    answer.shown.problems[].services: array
+    answer.shown.problems[].services[]: optional object
+    answer.shown.problems[].services[].id: string
+    answer.shown.problems[].services[].isDown: optional boolean
+    answer.shown.problems[].services[].isUnreachable: optional boolean
+    answer.shown.problems[].services[].name: string
+    answer.shown.problems[].services[].owner: optional string
+    answer.shown.problems[].services[].steadyReplicas: optional number
+    answer.shown.problems[].severity: '"critical" | "warning"'
+    answer.shown.problems[].startedMs: number
+    answer.shown.problems[].title: string
+    answer.shown.services: optional array
+    answer.shown.services[]: optional object
+    answer.shown.services[].id: string
+    answer.shown.services[].isOk: boolean
+    answer.shown.services[].name: string
+    answer.shown.services[].problem: optional string
+    answer.shown.services[].ready: number
+    answer.shown.services[].reason: string
+    answer.shown.services[].state: '"asleep" | "degraded" | "down" | "ended" | "starting" | "stopped" | "updating" | "well"'
+    answer.shown.services[].wanted: number
+    answer.shown.settling: optional boolean
+    answer.shown.stacks: optional array
+    answer.shown.stacks[]: optional string
+    answer.shown.twinWriters: optional array
+    answer.shown.twinWriters[]: optional object
+    answer.shown.twinWriters[].owner: optional string
+    answer.shown.twinWriters[].services: array
+    answer.shown.twinWriters[].services[]: optional string
+    answer.shown.twinWriters[].storage: string
     answer.state: object
     answer.state.nodes: array
     answer.state.nodes[]: optional object
@@ -1067,12 +1713,16 @@ GET /skep/v1/live/at:
     answer.state.nodes[].description.os: string
     answer.state.nodes[].engine: string
     answer.state.nodes[].id: string
+    answer.state.nodes[].isAnswering: optional boolean
     answer.state.nodes[].labels: object
     answer.state.nodes[].labels.*: optional string
     answer.state.nodes[].memoryBytes: number
     answer.state.nodes[].message: optional string
     answer.state.nodes[].name: string
     answer.state.nodes[].reachability: optional "leader" | "reachable" | "unreachable"
+    answer.state.nodes[].reason: optional object
+    answer.state.nodes[].reason.address: optional string
+    answer.state.nodes[].reason.kind: '"address-gone" | "address-taken" | "left" | "lost" | "manager-moved" | "no-heartbeat" | "restored" | "shutdown"'
     answer.state.nodes[].role: '"manager" | "worker"'
     answer.state.nodes[].skep: string
     answer.state.nodes[].state: '"disconnected" | "down" | "ready" | "unknown"'
@@ -1106,6 +1756,11 @@ GET /skep/v1/live/at:
     answer.state.services[].update.canary: optional "promoted" | "replacing" | "waiting"
     answer.state.services[].update.completedMs: optional number
     answer.state.services[].update.message: string
+    answer.state.services[].update.reason: optional object
+    answer.state.services[].update.reason.detail: optional string
+    answer.state.services[].update.reason.kind: '"awaits-services" | "canary-waits" | "no-place" | "ran-before" | "task-failed" | "timed-out"'
+    answer.state.services[].update.reason.taskId: optional string
+    answer.state.services[].update.reason.timeout: optional string
     answer.state.services[].update.replaces: optional number
     answer.state.services[].update.startedMs: number
     answer.state.services[].update.state: '"completed" | "paused" | "rollback_completed" | "rollback_paused" | "rollback_started" | "updating"'
@@ -1216,6 +1871,10 @@ GET /skep/v1/live/timeline:
     answer.events[].lastMs: optional number
     answer.events[].node: optional string
     answer.events[].owner: optional string
+    answer.events[].parts: optional array
+    answer.events[].parts[]: optional object
+    answer.events[].parts[].atMs: number
+    answer.events[].parts[].text: string
     answer.events[].service: optional string
     answer.events[].task: optional string
     answer.events[].text: string
@@ -1257,7 +1916,8 @@ GET /skep/v1/live/timeline:
     answer.problems[].impact.outlook: string
     answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].isOfPreview: optional boolean
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
     answer.problems[].lostManagers: optional array
     answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
@@ -1283,16 +1943,20 @@ GET /skep/v1/live/timeline:
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isDown: optional boolean
     answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
+    answer.problems[].nodes[].steadyReplicas: optional number
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isDown: optional boolean
     answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
+    answer.problems[].services[].steadyReplicas: optional number
     answer.problems[].severity: '"critical" | "warning"'
     answer.problems[].startedMs: number
     answer.problems[].title: string
@@ -1370,7 +2034,7 @@ GET /skep/v1/managers:
     answer.Managers[]: optional object
     answer.Managers[].Address: string
     answer.Managers[].Error: optional string
-    answer.Managers[].ID: optional string
+    answer.Managers[].ID: string
     answer.Managers[].Names: array
     answer.Managers[].Names[]: optional string
     answer.Managers[].Node: string
@@ -1680,9 +2344,11 @@ GET /skep/v1/nodes/{}/evidence:
     answer.evidence[].kind: '"commit" | "disk" | "loop" | "network" | "path" | "site"'
     answer.evidence[].node: optional object
     answer.evidence[].node.id: string
+    answer.evidence[].node.isDown: optional boolean
     answer.evidence[].node.isUnreachable: optional boolean
     answer.evidence[].node.name: string
     answer.evidence[].node.owner: optional string
+    answer.evidence[].node.steadyReplicas: optional number
     answer.evidence[].state: '"failing" | "not-checked" | "ok" | "overdue"'
     answer.evidence[].subject: optional string
 GET /skep/v1/nodes/{}/loss:
@@ -1721,6 +2387,7 @@ GET /skep/v1/path:
 GET /skep/v1/plans/{}:
   takes:
     role: '"admin" | "deploy"'
+    query values: optional boolean
   gives:
     status: "200"
     answer: object
@@ -1734,6 +2401,7 @@ GET /skep/v1/plans/{}:
     answer.Objects[].Changes[]: optional object
     answer.Objects[].Changes[].Field: string
     answer.Objects[].Changes[].From: optional boolean | number | string
+    answer.Objects[].Changes[].IsPrivate: optional boolean
     answer.Objects[].Changes[].To: optional boolean | number | string
     answer.Objects[].ID: string
     answer.Objects[].Kind: '"config" | "network" | "node" | "secret" | "service" | "swarm"'
@@ -1762,6 +2430,7 @@ GET /skep/v1/plans/{}:
     answer.Objects[].UpdateRules: optional object
     answer.Objects[].UpdateRules.DelayMs: number
     answer.Objects[].UpdateRules.FailureAction: '"continue" | "pause" | "rollback"'
+    answer.Objects[].UpdateRules.MaxParallelism: optional number
     answer.Objects[].UpdateRules.Order: '"start-first" | "stop-first"'
     answer.Objects[].UpdateRules.Parallelism: number
     answer.Objects[].Waiting: optional array
@@ -1799,6 +2468,24 @@ GET /skep/v1/plans/{}:
 GET /skep/v1/plans/{}/docker/*:
   takes:
     role: '"admin" | "deploy"'
+GET /skep/v1/previews:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+  gives:
+    status: "200"
+    answer: array
+    answer[]: optional object
+    answer[].CreatedAt: string
+    answer[].ExpiresAt: string
+    answer[].ID: string
+    answer[].Name: string
+    answer[].Parent: string
+    answer[].Stack: string
+    answer[].State: '"deployed" | "new" | "removing" | "resetting"'
+    answer[].URLs: array
+    answer[].URLs[]: optional string
+    answer[].WaitsFor: optional array
+    answer[].WaitsFor[]: optional string
 GET /skep/v1/problems:
   takes:
     role: '"admin" | "deploy" | "read"'
@@ -1813,6 +2500,7 @@ GET /skep/v1/problems:
     answer.backups.cluster.mayBeOnCluster: boolean
     answer.backups.cluster.takenMs: number
     answer.backups.hasExempt: optional boolean
+    answer.backups.hasLocal: optional boolean
     answer.backups.isClusterScheduled: boolean
     answer.backups.stopped: optional number
     answer.backups.unsaved: number
@@ -1832,26 +2520,113 @@ GET /skep/v1/problems:
     answer.needReboot: optional array
     answer.needReboot[]: optional object
     answer.needReboot[].id: string
+    answer.needReboot[].isDown: optional boolean
     answer.needReboot[].isUnreachable: optional boolean
     answer.needReboot[].name: string
     answer.needReboot[].owner: optional string
+    answer.needReboot[].steadyReplicas: optional number
     answer.notices: optional array
     answer.notices[]: optional object
+    answer.notices[].command: optional string
     answer.notices[].kind: string
     answer.notices[].nodes: array
     answer.notices[].nodes[]: optional object
     answer.notices[].nodes[].id: string
+    answer.notices[].nodes[].isDown: optional boolean
     answer.notices[].nodes[].isUnreachable: optional boolean
     answer.notices[].nodes[].name: string
     answer.notices[].nodes[].owner: optional string
+    answer.notices[].nodes[].steadyReplicas: optional number
     answer.notices[].owner: optional string
     answer.notices[].services: array
     answer.notices[].services[]: optional object
     answer.notices[].services[].id: string
+    answer.notices[].services[].isDown: optional boolean
     answer.notices[].services[].isUnreachable: optional boolean
     answer.notices[].services[].name: string
     answer.notices[].services[].owner: optional string
+    answer.notices[].services[].steadyReplicas: optional number
     answer.notices[].text: string
+    answer.notices[].title: optional string
+    answer.previewProblems: optional array
+    answer.previewProblems[]: optional object
+    answer.previewProblems[].cause: string
+    answer.previewProblems[].consequences: array
+    answer.previewProblems[].consequences[]: optional object
+    answer.previewProblems[].consequences[].service: optional string
+    answer.previewProblems[].consequences[].text: string
+    answer.previewProblems[].endedMs: optional number
+    answer.previewProblems[].evidence: object
+    answer.previewProblems[].evidence.deploy: optional object
+    answer.previewProblems[].evidence.deploy.atMs: number
+    answer.previewProblems[].evidence.deploy.by: optional string
+    answer.previewProblems[].evidence.deploy.changed: array
+    answer.previewProblems[].evidence.deploy.changed[]: optional string
+    answer.previewProblems[].evidence.deploy.stack: optional string
+    answer.previewProblems[].evidence.deploy.stackVersion: optional number
+    answer.previewProblems[].evidence.deploy.version: number
+    answer.previewProblems[].evidence.exitCode: optional number
+    answer.previewProblems[].evidence.healthOutput: optional string
+    answer.previewProblems[].evidence.logLines: optional array
+    answer.previewProblems[].evidence.logLines[]: optional string
+    answer.previewProblems[].evidence.outOfMemory: optional boolean
+    answer.previewProblems[].evidence.task: optional string
+    answer.previewProblems[].id: string
+    answer.previewProblems[].impact: optional object
+    answer.previewProblems[].impact.outages: optional array
+    answer.previewProblems[].impact.outages[]: optional object
+    answer.previewProblems[].impact.outages[].endedMs: optional number
+    answer.previewProblems[].impact.outages[].name: string
+    answer.previewProblems[].impact.outages[].node: optional string
+    answer.previewProblems[].impact.outages[].service: string
+    answer.previewProblems[].impact.outages[].startedMs: number
+    answer.previewProblems[].impact.outlook: string
+    answer.previewProblems[].impact.summary: optional string
+    answer.previewProblems[].isExpected: optional boolean
+    answer.previewProblems[].isOfPreview: optional boolean
+    answer.previewProblems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.previewProblems[].lostManagers: optional array
+    answer.previewProblems[].lostManagers[]: optional string
+    answer.previewProblems[].needsAction: optional boolean
+    answer.previewProblems[].next: object
+    answer.previewProblems[].next.alternatives: optional array
+    answer.previewProblems[].next.alternatives[]: optional object
+    answer.previewProblems[].next.alternatives[].command: string
+    answer.previewProblems[].next.alternatives[].loses: optional string
+    answer.previewProblems[].next.alternatives[].runsOn: optional object
+    answer.previewProblems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.previewProblems[].next.alternatives[].runsOn.node: optional object
+    answer.previewProblems[].next.alternatives[].runsOn.node.id: string
+    answer.previewProblems[].next.alternatives[].runsOn.node.name: string
+    answer.previewProblems[].next.alternatives[].text: string
+    answer.previewProblems[].next.command: optional string
+    answer.previewProblems[].next.intro: optional string
+    answer.previewProblems[].next.runsOn: optional object
+    answer.previewProblems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.previewProblems[].next.runsOn.node: optional object
+    answer.previewProblems[].next.runsOn.node.id: string
+    answer.previewProblems[].next.runsOn.node.name: string
+    answer.previewProblems[].next.text: string
+    answer.previewProblems[].nodes: array
+    answer.previewProblems[].nodes[]: optional object
+    answer.previewProblems[].nodes[].id: string
+    answer.previewProblems[].nodes[].isDown: optional boolean
+    answer.previewProblems[].nodes[].isUnreachable: optional boolean
+    answer.previewProblems[].nodes[].name: string
+    answer.previewProblems[].nodes[].owner: optional string
+    answer.previewProblems[].nodes[].steadyReplicas: optional number
+    answer.previewProblems[].owner: optional string
+    answer.previewProblems[].services: array
+    answer.previewProblems[].services[]: optional object
+    answer.previewProblems[].services[].id: string
+    answer.previewProblems[].services[].isDown: optional boolean
+    answer.previewProblems[].services[].isUnreachable: optional boolean
+    answer.previewProblems[].services[].name: string
+    answer.previewProblems[].services[].owner: optional string
+    answer.previewProblems[].services[].steadyReplicas: optional number
+    answer.previewProblems[].severity: '"critical" | "warning"'
+    answer.previewProblems[].startedMs: number
+    answer.previewProblems[].title: string
     answer.problems: array
     answer.problems[]: optional object
     answer.problems[].cause: string
@@ -1887,7 +2662,8 @@ GET /skep/v1/problems:
     answer.problems[].impact.outlook: string
     answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].isOfPreview: optional boolean
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "failing-site" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
     answer.problems[].lostManagers: optional array
     answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
@@ -1913,16 +2689,20 @@ GET /skep/v1/problems:
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isDown: optional boolean
     answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
+    answer.problems[].nodes[].steadyReplicas: optional number
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isDown: optional boolean
     answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
+    answer.problems[].services[].steadyReplicas: optional number
     answer.problems[].severity: '"critical" | "warning"'
     answer.problems[].startedMs: number
     answer.problems[].title: string
@@ -2196,6 +2976,7 @@ GET /skep/v1/services/{}/history:
     answer[].Client: string
     answer[].CreatedAt: string
     answer[].Image: string
+    answer[].Origin: optional "automatic-rollback" | "manual-rollback" | "new-files" | "undeployed"
     answer[].State: string
     answer[].Version: number
 GET /skep/v1/services/{}/settings:
@@ -2285,6 +3066,272 @@ GET /skep/v1/stacks/{}/history:
     answer[].IsDirty: optional boolean
     answer[].Origin: optional "deploy" | "found" | "other-commands" | "rollback"
     answer[].Version: number
+GET /skep/v1/stacks/{}/images:
+  takes:
+    role: '"admin" | "deploy"'
+    query version: optional number
+  gives:
+    status: "200"
+    answer: object
+    answer.Commit: optional string
+    answer.IsDirty: optional boolean
+    answer.Services: array
+    answer.Services[]: optional object
+    answer.Services[].EndpointSpec: optional object
+    answer.Services[].EndpointSpec.Mode: optional "dnsrr" | "vip"
+    answer.Services[].EndpointSpec.Ports: optional array
+    answer.Services[].EndpointSpec.Ports[]: optional object
+    answer.Services[].EndpointSpec.Ports[].Name: optional string
+    answer.Services[].EndpointSpec.Ports[].Protocol: optional "sctp" | "tcp" | "udp"
+    answer.Services[].EndpointSpec.Ports[].PublishMode: optional "host" | "ingress"
+    answer.Services[].EndpointSpec.Ports[].PublishedPort: optional number
+    answer.Services[].EndpointSpec.Ports[].TargetPort: optional number
+    answer.Services[].Labels: optional object
+    answer.Services[].Labels.*: optional string
+    answer.Services[].Mode: optional object
+    answer.Services[].Mode.Global: optional object
+    answer.Services[].Mode.GlobalJob: optional object
+    answer.Services[].Mode.Replicated: optional object
+    answer.Services[].Mode.Replicated.Replicas: optional number
+    answer.Services[].Mode.ReplicatedJob: optional object
+    answer.Services[].Mode.ReplicatedJob.MaxConcurrent: optional number
+    answer.Services[].Mode.ReplicatedJob.TotalCompletions: optional number
+    answer.Services[].Name: optional string
+    answer.Services[].Networks: optional array
+    answer.Services[].Networks[]: optional object
+    answer.Services[].Networks[].Addresses: optional array
+    answer.Services[].Networks[].Addresses[]: optional string
+    answer.Services[].Networks[].Aliases: optional array
+    answer.Services[].Networks[].Aliases[]: optional string
+    answer.Services[].Networks[].DriverOpts: optional object
+    answer.Services[].Networks[].DriverOpts.*: optional string
+    answer.Services[].Networks[].Target: optional string
+    answer.Services[].RollbackConfig: optional object
+    answer.Services[].RollbackConfig.Delay: optional number
+    answer.Services[].RollbackConfig.FailureAction: optional "continue" | "pause" | "rollback"
+    answer.Services[].RollbackConfig.MaxFailureRatio: optional number
+    answer.Services[].RollbackConfig.Monitor: optional number
+    answer.Services[].RollbackConfig.Order: optional "start-first" | "stop-first"
+    answer.Services[].RollbackConfig.Parallelism: optional number
+    answer.Services[].TaskTemplate: optional object
+    answer.Services[].TaskTemplate.ContainerSpec: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Args: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Args[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.CapabilityAdd: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.CapabilityAdd[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.CapabilityDrop: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.CapabilityDrop[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Command: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Command[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].ConfigID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].ConfigName: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].File: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].File.GID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].File.Mode: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].File.Name: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].File.UID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Configs[].Runtime: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Nameservers: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Nameservers[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Options: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Options[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Search: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.DNSConfig.Search[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Dir: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Env: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Env[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Cmd: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Cmd[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.IntervalMs: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Path: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Port: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Standby: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Cmd: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Cmd[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Path: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Port: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Devices: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Devices[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.EngineOptions: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Gpus: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Gpus[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].Cmd: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].Cmd[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].Env: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].Env[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].Privileged: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].User: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PostStart[].WorkingDir: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].Cmd: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].Cmd[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].Env: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].Env[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].Privileged: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].User: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.PreStop[].WorkingDir: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.Privileged: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.ShmSize: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.FromLabels.StdinOnce: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Groups: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Groups[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.Interval: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.Retries: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.StartInterval: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.StartPeriod: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.Test: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.Test[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Healthcheck.Timeout: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Hostname: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Hosts: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Hosts[]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Image: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Init: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Isolation: optional "default" | "hyperv" | "process"
+    answer.Services[].TaskTemplate.ContainerSpec.Labels: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Labels.*: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions.CreateMountpoint: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions.NonRecursive: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions.Propagation: optional "private" | "rprivate" | "rshared" | "rslave" | "shared" | "slave"
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions.ReadOnlyForceRecursive: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].BindOptions.ReadOnlyNonRecursive: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].ClusterOptions: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].Consistency: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].ImageOptions: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].ImageOptions.Subpath: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].ReadOnly: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].Source: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].Target: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Mode: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options[]: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options[][]: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.SizeBytes: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].Type: optional "bind" | "cluster" | "image" | "npipe" | "tmpfs" | "volume"
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Name: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Options: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Options.*: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Labels: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Labels.*: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.NoCopy: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Subpath: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.OomScoreAdj: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.OpenStdin: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.AppArmor: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.AppArmor.Mode: optional "default" | "disabled"
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.CredentialSpec: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.CredentialSpec.Config: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.CredentialSpec.File: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.CredentialSpec.Registry: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.NoNewPrivileges: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Disable: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Level: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Role: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Type: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.SELinuxContext.User: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.Seccomp: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.Seccomp.Mode: optional "custom" | "default" | "unconfined"
+    answer.Services[].TaskTemplate.ContainerSpec.Privileges.Seccomp.Profile: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.ReadOnly: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].File: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].File.GID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].File.Mode: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].File.Name: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].File.UID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].SecretID: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Secrets[].SecretName: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.StopGracePeriod: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.StopSignal: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Sysctls: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Sysctls.*: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.TTY: optional boolean
+    answer.Services[].TaskTemplate.ContainerSpec.Ulimits: optional array
+    answer.Services[].TaskTemplate.ContainerSpec.Ulimits[]: optional object
+    answer.Services[].TaskTemplate.ContainerSpec.Ulimits[].Hard: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.Ulimits[].Name: optional string
+    answer.Services[].TaskTemplate.ContainerSpec.Ulimits[].Soft: optional number
+    answer.Services[].TaskTemplate.ContainerSpec.User: optional string
+    answer.Services[].TaskTemplate.ForceUpdate: optional number
+    answer.Services[].TaskTemplate.LogDriver: optional object
+    answer.Services[].TaskTemplate.LogDriver.Name: optional string
+    answer.Services[].TaskTemplate.LogDriver.Options: optional object
+    answer.Services[].TaskTemplate.LogDriver.Options.*: optional string
+    answer.Services[].TaskTemplate.NetworkAttachmentSpec: optional object
+    answer.Services[].TaskTemplate.NetworkAttachmentSpec.ContainerID: optional string
+    answer.Services[].TaskTemplate.Networks: optional array
+    answer.Services[].TaskTemplate.Networks[]: optional object
+    answer.Services[].TaskTemplate.Networks[].Addresses: optional array
+    answer.Services[].TaskTemplate.Networks[].Addresses[]: optional string
+    answer.Services[].TaskTemplate.Networks[].Aliases: optional array
+    answer.Services[].TaskTemplate.Networks[].Aliases[]: optional string
+    answer.Services[].TaskTemplate.Networks[].DriverOpts: optional object
+    answer.Services[].TaskTemplate.Networks[].DriverOpts.*: optional string
+    answer.Services[].TaskTemplate.Networks[].Target: optional string
+    answer.Services[].TaskTemplate.Placement: optional object
+    answer.Services[].TaskTemplate.Placement.Constraints: optional array
+    answer.Services[].TaskTemplate.Placement.Constraints[]: optional string
+    answer.Services[].TaskTemplate.Placement.MaxReplicas: optional number
+    answer.Services[].TaskTemplate.Placement.Platforms: optional array
+    answer.Services[].TaskTemplate.Placement.Platforms[]: optional object
+    answer.Services[].TaskTemplate.Placement.Platforms[].Architecture: optional string
+    answer.Services[].TaskTemplate.Placement.Platforms[].OS: optional string
+    answer.Services[].TaskTemplate.Placement.Preferences: optional array
+    answer.Services[].TaskTemplate.Placement.Preferences[]: optional object
+    answer.Services[].TaskTemplate.Placement.Preferences[].Spread: optional object
+    answer.Services[].TaskTemplate.Placement.Preferences[].Spread.SpreadDescriptor: optional string
+    answer.Services[].TaskTemplate.PluginSpec: optional any
+    answer.Services[].TaskTemplate.Resources: optional object
+    answer.Services[].TaskTemplate.Resources.Limits: optional object
+    answer.Services[].TaskTemplate.Resources.Limits.MemoryBytes: optional number
+    answer.Services[].TaskTemplate.Resources.Limits.NanoCPUs: optional number
+    answer.Services[].TaskTemplate.Resources.Limits.Pids: optional number
+    answer.Services[].TaskTemplate.Resources.MemorySwappiness: optional number
+    answer.Services[].TaskTemplate.Resources.Reservations: optional object
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources: optional array
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[]: optional object
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec: optional object
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec.Kind: optional string
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec.Value: optional number
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec: optional object
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec.Kind: optional string
+    answer.Services[].TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec.Value: optional string
+    answer.Services[].TaskTemplate.Resources.Reservations.MemoryBytes: optional number
+    answer.Services[].TaskTemplate.Resources.Reservations.NanoCPUs: optional number
+    answer.Services[].TaskTemplate.Resources.SwapBytes: optional number
+    answer.Services[].TaskTemplate.RestartPolicy: optional object
+    answer.Services[].TaskTemplate.RestartPolicy.Condition: optional "any" | "none" | "on-failure"
+    answer.Services[].TaskTemplate.RestartPolicy.Delay: optional number
+    answer.Services[].TaskTemplate.RestartPolicy.MaxAttempts: optional number
+    answer.Services[].TaskTemplate.RestartPolicy.Window: optional number
+    answer.Services[].TaskTemplate.Runtime: optional "attachment" | "container" | "plugin"
+    answer.Services[].UpdateConfig: optional object
+    answer.Services[].UpdateConfig.Delay: optional number
+    answer.Services[].UpdateConfig.FailureAction: optional "continue" | "pause" | "rollback"
+    answer.Services[].UpdateConfig.MaxFailureRatio: optional number
+    answer.Services[].UpdateConfig.Monitor: optional number
+    answer.Services[].UpdateConfig.Order: optional "start-first" | "stop-first"
+    answer.Services[].UpdateConfig.Parallelism: optional number
+    answer.Stack: string
+    answer.Version: number
 GET /skep/v1/stacks/{}/rollback:
   takes:
     role: '"admin" | "deploy"'
@@ -2293,6 +3340,7 @@ GET /skep/v1/stacks/{}/rollback:
   gives:
     status: "200"
     answer: object
+    answer.Basis: optional string
     answer.Changes: array
     answer.Changes[]: optional object
     answer.Changes[].Action: '"create" | "none" | "remove" | "update"'
@@ -2313,17 +3361,44 @@ GET /skep/v1/stacks/{}/rollback:
     answer.Difference[].Changes[].Name: string
     answer.Difference[].Changes[].To: optional string
     answer.Difference[].Service: string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
     answer.Mounts: optional array
     answer.Mounts[]: optional object
     answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
     answer.Mounts[].Service: string
     answer.Mounts[].Storage: string
     answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
     answer.Refusals: array
     answer.Refusals[]: optional object
     answer.Refusals[].IsDenied: optional boolean
     answer.Refusals[].IsGuarded: optional boolean
-    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Refusals[].Message: string
     answer.Refusals[].Name: string
     answer.Refusals[].Reason: optional object
@@ -2331,7 +3406,7 @@ GET /skep/v1/stacks/{}/rollback:
     answer.Refusals[].Reason.doubts: optional array
     answer.Refusals[].Reason.doubts[]: optional string
     answer.Refusals[].Reason.field: optional string
-    answer.Refusals[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Refusals[].Reason.name: optional string
     answer.Refusals[].Reason.node: optional string
     answer.Refusals[].Reason.object: optional string
@@ -2601,12 +3676,14 @@ GET /skep/v1/stacks/{}/rollback:
     answer.Started: optional array
     answer.Started[]: optional string
     answer.To: number
+    answer.Variables: optional array
+    answer.Variables[]: optional string
     answer.Version: optional number
     answer.Warnings: array
     answer.Warnings[]: optional object
     answer.Warnings[].IsDenied: optional boolean
     answer.Warnings[].IsGuarded: optional boolean
-    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Warnings[].Message: string
     answer.Warnings[].Name: string
     answer.Warnings[].Reason: optional object
@@ -2614,13 +3691,59 @@ GET /skep/v1/stacks/{}/rollback:
     answer.Warnings[].Reason.doubts: optional array
     answer.Warnings[].Reason.doubts[]: optional string
     answer.Warnings[].Reason.field: optional string
-    answer.Warnings[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Warnings[].Reason.name: optional string
     answer.Warnings[].Reason.node: optional string
     answer.Warnings[].Reason.object: optional string
     answer.Warnings[].Reason.part: optional string
     answer.Warnings[].Reason.service: optional string
     answer.Warnings[].Reason.task: optional string
+GET /skep/v1/stacks/{}/variables:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+  gives:
+    status: "200"
+    answer: object
+    answer.ForPreviews: array
+    answer.ForPreviews[]: optional object
+    answer.ForPreviews[].Login: optional string
+    answer.ForPreviews[].Name: string
+    answer.ForPreviews[].UsedBy: optional array
+    answer.ForPreviews[].UsedBy[]: optional string
+    answer.ForPreviews[].Value: optional string
+    answer.ForPreviews[].Waits: optional boolean
+    answer.Revision: number
+    answer.Variables: array
+    answer.Variables[]: optional object
+    answer.Variables[].Login: optional string
+    answer.Variables[].Name: string
+    answer.Variables[].UsedBy: optional array
+    answer.Variables[].UsedBy[]: optional string
+    answer.Variables[].Value: optional string
+    answer.Variables[].Waits: optional boolean
+GET /skep/v1/stacks/{}/variables/values:
+  takes:
+    role: '"admin" | "deploy"'
+  gives:
+    status: "200"
+    answer: object
+    answer.ForPreviews: array
+    answer.ForPreviews[]: optional object
+    answer.ForPreviews[].Login: optional string
+    answer.ForPreviews[].Name: string
+    answer.ForPreviews[].UsedBy: optional array
+    answer.ForPreviews[].UsedBy[]: optional string
+    answer.ForPreviews[].Value: optional string
+    answer.ForPreviews[].Waits: optional boolean
+    answer.Revision: number
+    answer.Variables: array
+    answer.Variables[]: optional object
+    answer.Variables[].Login: optional string
+    answer.Variables[].Name: string
+    answer.Variables[].UsedBy: optional array
+    answer.Variables[].UsedBy[]: optional string
+    answer.Variables[].Value: optional string
+    answer.Variables[].Waits: optional boolean
 GET /skep/v1/swarm-info:
   takes:
     role: '"admin"'
@@ -2717,6 +3840,7 @@ GET /skep/v1/top:
     answer: array
     answer[]: optional object
     answer[].Cpu: number
+    answer[].Cpus: optional number
     answer[].IoReadBytes: number
     answer[].IoWriteBytes: number
     answer[].MemoryBytes: number
@@ -2885,6 +4009,7 @@ GET /skep/v1/volume-copies/{}/deletion:
     answer.Error: optional string
     answer.IsDeferred: optional boolean
     answer.IsDone: boolean
+    answer.IsInUse: optional boolean
 GET /skep/v1/volume-moves:
   takes:
     role: '"admin" | "deploy" | "read"'
@@ -2914,6 +4039,7 @@ GET /skep/v1/volume-moves:
     answer[].WaitsFor: optional object
     answer[].WaitsFor.detail: optional string
     answer[].WaitsFor.image: optional string
+    answer[].WaitsFor.isInUse: optional boolean
     answer[].WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer[].WaitsFor.node: optional string
     answer[].WaitsFor.runsOnce: optional boolean
@@ -2947,6 +4073,7 @@ GET /skep/v1/volume-moves/{}:
     answer.WaitsFor: optional object
     answer.WaitsFor.detail: optional string
     answer.WaitsFor.image: optional string
+    answer.WaitsFor.isInUse: optional boolean
     answer.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.WaitsFor.node: optional string
     answer.WaitsFor.runsOnce: optional boolean
@@ -3558,6 +4685,82 @@ POST /skep/v1/backup/local/leave:
     answer.advertiseAddr: string
     answer.dataPathAddr: string
     answer.listenAddr: string
+POST /skep/v1/backup/place:
+  takes:
+    role: '"admin"'
+    query guard: optional "accept" | "refuse"
+    body: object
+    body.Schedule: optional string
+    body.Texts: object
+    body.Texts.ca: optional string
+    body.Texts.credentials: optional string
+    body.Texts.knownHosts: optional string
+    body.Texts.password: optional string
+    body.Texts.repository: optional string
+    body.Texts.sshKey: optional string
+  gives:
+    status: "200"
+    answer: object
+    answer.Drop: optional string
+    answer.Error: optional string
+    answer.IsRunning: boolean
+    answer.Keep: string
+    answer.Last: optional object
+    answer.Last.Bytes: number
+    answer.Last.Snapshot: string
+    answer.Last.Time: string
+    answer.Next: optional string
+    answer.Node: optional string
+    answer.Restore: optional string
+    answer.Schedule: string
+    answer.Secrets: object
+    answer.Secrets.ca: optional string
+    answer.Secrets.credentials: optional string
+    answer.Secrets.knownHosts: optional string
+    answer.Secrets.password: optional string
+    answer.Secrets.repository: optional string
+    answer.Secrets.sshKey: optional string
+    answer.Secrets.team: optional string
+    answer.ShutOut: array
+    answer.ShutOut[]: optional string
+    answer.Stacks: optional boolean
+    answer.Stopped: optional string
+    answer.Teams: optional boolean
+    answer.Warning: optional string
+    answer.Warnings: array
+    answer.Warnings[]: optional string
+POST /skep/v1/backup/place/test:
+  takes:
+    role: '"admin"'
+    body: object
+    body.Query: optional string
+    body.Schedule: optional string
+    body.Spare: optional object
+    body.Spare.password: optional string
+    body.Spare.sshKey: optional string
+    body.Texts: object
+    body.Texts.ca: optional string
+    body.Texts.credentials: optional string
+    body.Texts.knownHosts: optional string
+    body.Texts.password: optional string
+    body.Texts.repository: optional string
+    body.Texts.sshKey: optional string
+    body.Without: optional array
+    body.Without[]: optional string
+  gives:
+    status: "200"
+    answer: object
+    answer.KnownHosts: optional string
+    answer.Nodes: array
+    answer.Nodes[]: optional object
+    answer.Nodes[].Fault: optional "password" | "ssh-key"
+    answer.Nodes[].ID: string
+    answer.Nodes[].IsShare: optional boolean
+    answer.Nodes[].Name: string
+    answer.Nodes[].Reason: optional string
+    answer.Nodes[].State: '"failed" | "passed" | "skipped" | "waiting"'
+    answer.PublicKey: optional string
+    answer.Query: string
 POST /skep/v1/backup/run:
   takes:
     role: '"admin"'
@@ -3575,6 +4778,7 @@ POST /skep/v1/backup/run:
 POST /skep/v1/backup/schedule:
   takes:
     role: '"admin"'
+    query guard: optional "accept" | "refuse"
     body: optional object
     body.Keep: optional string
     body.Schedule: optional string
@@ -3612,7 +4816,7 @@ POST /skep/v1/backup/schedule:
     answer.Secrets.repository: optional string
     answer.Secrets.sshKey: optional string
     answer.Secrets.team: optional string
-    answer.ShutOut: optional array
+    answer.ShutOut: array
     answer.ShutOut[]: optional string
     answer.Stacks: optional boolean
     answer.Stopped: optional string
@@ -3712,6 +4916,17 @@ POST /skep/v1/http/ca:
     answer.Domains: array
     answer.Domains[]: optional string
     answer.NotAfter: string
+POST /skep/v1/http/claims/drop:
+  takes:
+    role: '"admin" | "deploy"'
+    body: object
+    body.Places: array
+    body.Places[]: optional string
+  gives:
+    status: "200"
+    answer: object
+    answer.Warnings: array
+    answer.Warnings[]: optional string
 POST /skep/v1/http/trust:
   takes:
     role: '"admin"'
@@ -4054,6 +5269,14 @@ POST /skep/v1/migration/stages:
     answer: object
     answer.Warnings: array
     answer.Warnings[]: optional string
+POST /skep/v1/network/encrypt:
+  takes:
+    role: '"admin"'
+  gives:
+    status: "200"
+    answer: object
+    answer.Networks: array
+    answer.Networks[]: optional string
 POST /skep/v1/plans:
   takes:
     role: '"admin" | "deploy"'
@@ -4350,6 +5573,7 @@ POST /skep/v1/recovery/volume:
     answer.WaitsFor: optional object
     answer.WaitsFor.detail: optional string
     answer.WaitsFor.image: optional string
+    answer.WaitsFor.isInUse: optional boolean
     answer.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.WaitsFor.node: optional string
     answer.WaitsFor.runsOnce: optional boolean
@@ -4369,8 +5593,6 @@ POST /skep/v1/restart:
     body.Services: array
     body.Services[]: optional string
     body.Strict: optional boolean
-    body.Unchecked: optional array
-    body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
@@ -4454,7 +5676,7 @@ POST /skep/v1/runs:
     answer.ID: string
     answer.IsProcess: boolean
     answer.Name: string
-    answer.Others: optional array
+    answer.Others: array
     answer.Others[]: optional object
     answer.Others[].IsStopping: boolean
     answer.Others[].Name: string
@@ -4554,11 +5776,9 @@ POST /skep/v1/services/{}/{}:
     body.Moves[].TaskID: string
     body.Moves[].ToID: string
     body.Replicas: optional number
+    body.Seen: optional number
     body.Stop: optional boolean
-    body.TaskID: optional string
     body.To: optional number
-    body.Volumes: optional object
-    body.Volumes.*: optional string
   gives:
     status: 200 | 204
     answer: object
@@ -4594,8 +5814,11 @@ POST /skep/v1/stacks/{}/deploy:
     body.IsPart: optional boolean
     body.Keep: optional array
     body.Keep[]: optional string
+    body.KeptImages: optional object
+    body.KeptImages.*: optional string
     body.Orphans: optional array
     body.Orphans[]: optional string
+    body.Preview: optional string
     body.Prune: optional boolean
     body.ReadAfter: optional number
     body.RegistryAuth: optional object
@@ -4609,6 +5832,14 @@ POST /skep/v1/stacks/{}/deploy:
     body.SeenVolumes.*.Container.Volumes.*: optional string
     body.SeenVolumes.*.Paths: optional array
     body.SeenVolumes.*.Paths[]: optional string
+    body.SharesVolumes: optional boolean
+    body.Source: optional object
+    body.Source.ComposeFiles: array
+    body.Source.ComposeFiles[]: optional string
+    body.Source.EnvFiles: array
+    body.Source.EnvFiles[]: optional string
+    body.Source.Folder: string
+    body.Source.FolderID: optional string
     body.Spec: object
     body.Spec.Configs: array
     body.Spec.Configs[]: optional object
@@ -4921,6 +6152,29 @@ POST /skep/v1/stacks/{}/deploy:
     body.Unbuilt[]: optional string
     body.Untimed: optional array
     body.Untimed[]: optional string
+    body.Variables: optional object
+    body.Variables.Revision: number
+    body.Variables.Set: optional array
+    body.Variables.Set[]: optional object
+    body.Variables.Set[].Name: string
+    body.Variables.Set[].Value: string
+    body.Variables.Uses: object
+    body.Variables.Uses.Files: array
+    body.Variables.Uses.Files[]: optional object
+    body.Variables.Uses.Files[].Kind: '"config" | "secret"'
+    body.Variables.Uses.Files[].Name: string
+    body.Variables.Uses.Files[].Template: string
+    body.Variables.Uses.Services: array
+    body.Variables.Uses.Services[]: optional object
+    body.Variables.Uses.Services[].AllBut: optional array
+    body.Variables.Uses.Services[].AllBut[]: optional string
+    body.Variables.Uses.Services[].Environment: array
+    body.Variables.Uses.Services[].Environment[]: optional object
+    body.Variables.Uses.Services[].Environment[].Name: string
+    body.Variables.Uses.Services[].Environment[].Template: optional string
+    body.Variables.Uses.Services[].Fixed: array
+    body.Variables.Uses.Services[].Fixed[]: optional string
+    body.Variables.Uses.Services[].Name: string
   gives:
     status: "200"
     answer: object
@@ -4931,17 +6185,44 @@ POST /skep/v1/stacks/{}/deploy:
     answer.Changes[].Kind: '"config" | "network" | "secret" | "service"'
     answer.Changes[].Name: string
     answer.DeployedAt: optional string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
     answer.Mounts: optional array
     answer.Mounts[]: optional object
     answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
     answer.Mounts[].Service: string
     answer.Mounts[].Storage: string
     answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
     answer.Refusals: array
     answer.Refusals[]: optional object
     answer.Refusals[].IsDenied: optional boolean
     answer.Refusals[].IsGuarded: optional boolean
-    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Refusals[].Message: string
     answer.Refusals[].Name: string
     answer.Refusals[].Reason: optional object
@@ -4949,7 +6230,7 @@ POST /skep/v1/stacks/{}/deploy:
     answer.Refusals[].Reason.doubts: optional array
     answer.Refusals[].Reason.doubts[]: optional string
     answer.Refusals[].Reason.field: optional string
-    answer.Refusals[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Refusals[].Reason.name: optional string
     answer.Refusals[].Reason.node: optional string
     answer.Refusals[].Reason.object: optional string
@@ -5223,7 +6504,7 @@ POST /skep/v1/stacks/{}/deploy:
     answer.Warnings[]: optional object
     answer.Warnings[].IsDenied: optional boolean
     answer.Warnings[].IsGuarded: optional boolean
-    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Warnings[].Message: string
     answer.Warnings[].Name: string
     answer.Warnings[].Reason: optional object
@@ -5231,7 +6512,7 @@ POST /skep/v1/stacks/{}/deploy:
     answer.Warnings[].Reason.doubts: optional array
     answer.Warnings[].Reason.doubts[]: optional string
     answer.Warnings[].Reason.field: optional string
-    answer.Warnings[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Warnings[].Reason.name: optional string
     answer.Warnings[].Reason.node: optional string
     answer.Warnings[].Reason.object: optional string
@@ -5263,6 +6544,111 @@ POST /skep/v1/stacks/{}/hand-over:
     answer.Needs[].Field: string
     answer.Needs[].Grant: optional string
     answer.Needs[].Service: string
+POST /skep/v1/stacks/{}/preview-settings:
+  takes:
+    role: '"admin"'
+    body: optional object
+    body.ACME: optional boolean
+    body.AuthSecret: optional string
+    body.Domain: optional string
+    body.Grants: optional array
+    body.Grants[]: optional string
+    body.LifetimeSeconds: optional number
+    body.Max: optional number
+    body.RemoveGrants: optional array
+    body.RemoveGrants[]: optional string
+    body.RemoveSharedVariables: optional array
+    body.RemoveSharedVariables[]: optional string
+    body.SharedVariables: optional array
+    body.SharedVariables[]: optional string
+    body.TLSSecret: optional string
+  gives:
+    status: "200"
+    answer: object
+    answer.AuthSecret: string
+    answer.Domain: string
+    answer.Grants: array
+    answer.Grants[]: optional string
+    answer.LifetimeSeconds: number
+    answer.Max: number
+    answer.SharedVariables: array
+    answer.SharedVariables[]: optional string
+    answer.Stack: string
+    answer.TLSSecret: optional string
+    answer.Warnings: array
+    answer.Warnings[]: optional string
+POST /skep/v1/stacks/{}/previews:
+  takes:
+    role: '"admin" | "deploy"'
+    body: object
+    body.Empty: optional boolean
+    body.Name: string
+    body.Overridden: optional array
+    body.Overridden[]: optional string
+    body.ResetID: optional string
+    body.Resets: optional boolean
+  gives:
+    status: "200"
+    answer: object
+    answer.AcceptedHosts: array
+    answer.AcceptedHosts[]: optional string
+    answer.CreatedAt: string
+    answer.ExpiresAt: string
+    answer.Hosts: object
+    answer.Hosts.*: optional string
+    answer.ID: string
+    answer.IsCreated: boolean
+    answer.Name: string
+    answer.Notes: array
+    answer.Notes[]: optional string
+    answer.Parent: string
+    answer.Restores: array
+    answer.Restores[]: optional object
+    answer.Restores[].Bytes: number
+    answer.Restores[].BytesDone: number
+    answer.Restores[].CanCancel: boolean
+    answer.Restores[].Cause: '"command" | "constraint" | "drain" | "rebalance" | "restore" | "use"'
+    answer.Restores[].CreatedAt: string
+    answer.Restores[].DowntimeMs: optional number
+    answer.Restores[].Error: optional string
+    answer.Restores[].From: string
+    answer.Restores[].ID: string
+    answer.Restores[].Pass: number
+    answer.Restores[].Services: array
+    answer.Restores[].Services[]: optional string
+    answer.Restores[].Step: '"adopting" | "copying" | "discarding" | "failed" | "finishing" | "keeping" | "probed" | "probing" | "starting" | "stopping" | "undoing"'
+    answer.Restores[].TaskError: optional string
+    answer.Restores[].To: string
+    answer.Restores[].ToID: optional string
+    answer.Restores[].Volumes: array
+    answer.Restores[].Volumes[]: optional string
+    answer.Restores[].Waits: optional string
+    answer.Restores[].WaitsFor: optional object
+    answer.Restores[].WaitsFor.detail: optional string
+    answer.Restores[].WaitsFor.image: optional string
+    answer.Restores[].WaitsFor.isInUse: optional boolean
+    answer.Restores[].WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
+    answer.Restores[].WaitsFor.node: optional string
+    answer.Restores[].WaitsFor.runsOnce: optional boolean
+    answer.Restores[].WaitsFor.slot: optional string
+    answer.Restores[].WaitsFor.volume: optional string
+    answer.Settings: object
+    answer.Settings.AuthSecret: string
+    answer.Settings.Domain: string
+    answer.Settings.Grants: array
+    answer.Settings.Grants[]: optional string
+    answer.Settings.LifetimeSeconds: number
+    answer.Settings.Max: number
+    answer.Settings.SharedVariables: array
+    answer.Settings.SharedVariables[]: optional string
+    answer.Settings.Stack: string
+    answer.Settings.TLSSecret: optional string
+    answer.Stack: string
+    answer.State: '"deployed" | "new" | "removing" | "resetting"'
+    answer.URLs: array
+    answer.URLs[]: optional string
+    answer.WaitsFor: optional array
+    answer.WaitsFor[]: optional string
 POST /skep/v1/stacks/{}/removal:
   takes:
     role: '"admin" | "deploy"'
@@ -5276,17 +6662,44 @@ POST /skep/v1/stacks/{}/removal:
     answer.Changes[].Kind: '"config" | "network" | "secret" | "service"'
     answer.Changes[].Name: string
     answer.DeployedAt: optional string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
     answer.Mounts: optional array
     answer.Mounts[]: optional object
     answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
     answer.Mounts[].Service: string
     answer.Mounts[].Storage: string
     answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
     answer.Refusals: array
     answer.Refusals[]: optional object
     answer.Refusals[].IsDenied: optional boolean
     answer.Refusals[].IsGuarded: optional boolean
-    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Refusals[].Message: string
     answer.Refusals[].Name: string
     answer.Refusals[].Reason: optional object
@@ -5294,7 +6707,7 @@ POST /skep/v1/stacks/{}/removal:
     answer.Refusals[].Reason.doubts: optional array
     answer.Refusals[].Reason.doubts[]: optional string
     answer.Refusals[].Reason.field: optional string
-    answer.Refusals[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Refusals[].Reason.name: optional string
     answer.Refusals[].Reason.node: optional string
     answer.Refusals[].Reason.object: optional string
@@ -5568,7 +6981,7 @@ POST /skep/v1/stacks/{}/removal:
     answer.Warnings[]: optional object
     answer.Warnings[].IsDenied: optional boolean
     answer.Warnings[].IsGuarded: optional boolean
-    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Warnings[].Message: string
     answer.Warnings[].Name: string
     answer.Warnings[].Reason: optional object
@@ -5576,7 +6989,7 @@ POST /skep/v1/stacks/{}/removal:
     answer.Warnings[].Reason.doubts: optional array
     answer.Warnings[].Reason.doubts[]: optional string
     answer.Warnings[].Reason.field: optional string
-    answer.Warnings[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Warnings[].Reason.name: optional string
     answer.Warnings[].Reason.node: optional string
     answer.Warnings[].Reason.object: optional string
@@ -5588,6 +7001,7 @@ POST /skep/v1/stacks/{}/rollback:
     role: '"admin" | "deploy"'
     query guard: optional "accept" | "refuse"
     body: optional object
+    body.Basis: optional string
     body.EndSteps: optional boolean
     body.To: optional number
     body.Undoes: optional object
@@ -5599,6 +7013,7 @@ POST /skep/v1/stacks/{}/rollback:
   gives:
     status: "200"
     answer: object
+    answer.Basis: optional string
     answer.Changes: array
     answer.Changes[]: optional object
     answer.Changes[].Action: '"create" | "none" | "remove" | "update"'
@@ -5619,17 +7034,44 @@ POST /skep/v1/stacks/{}/rollback:
     answer.Difference[].Changes[].Name: string
     answer.Difference[].Changes[].To: optional string
     answer.Difference[].Service: string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
     answer.Mounts: optional array
     answer.Mounts[]: optional object
     answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
     answer.Mounts[].Service: string
     answer.Mounts[].Storage: string
     answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
     answer.Refusals: array
     answer.Refusals[]: optional object
     answer.Refusals[].IsDenied: optional boolean
     answer.Refusals[].IsGuarded: optional boolean
-    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Refusals[].Message: string
     answer.Refusals[].Name: string
     answer.Refusals[].Reason: optional object
@@ -5637,7 +7079,7 @@ POST /skep/v1/stacks/{}/rollback:
     answer.Refusals[].Reason.doubts: optional array
     answer.Refusals[].Reason.doubts[]: optional string
     answer.Refusals[].Reason.field: optional string
-    answer.Refusals[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Refusals[].Reason.name: optional string
     answer.Refusals[].Reason.node: optional string
     answer.Refusals[].Reason.object: optional string
@@ -5907,12 +7349,14 @@ POST /skep/v1/stacks/{}/rollback:
     answer.Started: optional array
     answer.Started[]: optional string
     answer.To: number
+    answer.Variables: optional array
+    answer.Variables[]: optional string
     answer.Version: optional number
     answer.Warnings: array
     answer.Warnings[]: optional object
     answer.Warnings[].IsDenied: optional boolean
     answer.Warnings[].IsGuarded: optional boolean
-    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Warnings[].Message: string
     answer.Warnings[].Name: string
     answer.Warnings[].Reason: optional object
@@ -5920,7 +7364,7 @@ POST /skep/v1/stacks/{}/rollback:
     answer.Warnings[].Reason.doubts: optional array
     answer.Warnings[].Reason.doubts[]: optional string
     answer.Warnings[].Reason.field: optional string
-    answer.Warnings[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Warnings[].Reason.name: optional string
     answer.Warnings[].Reason.node: optional string
     answer.Warnings[].Reason.object: optional string
@@ -5957,8 +7401,11 @@ POST /skep/v1/stacks/{}/run:
     body.IsPart: optional boolean
     body.Keep: optional array
     body.Keep[]: optional string
+    body.KeptImages: optional object
+    body.KeptImages.*: optional string
     body.Orphans: optional array
     body.Orphans[]: optional string
+    body.Preview: optional string
     body.Prune: optional boolean
     body.ReadAfter: optional number
     body.RegistryAuth: optional object
@@ -6022,6 +7469,14 @@ POST /skep/v1/stacks/{}/run:
     body.SeenVolumes.*.Container.Volumes.*: optional string
     body.SeenVolumes.*.Paths: optional array
     body.SeenVolumes.*.Paths[]: optional string
+    body.SharesVolumes: optional boolean
+    body.Source: optional object
+    body.Source.ComposeFiles: array
+    body.Source.ComposeFiles[]: optional string
+    body.Source.EnvFiles: array
+    body.Source.EnvFiles[]: optional string
+    body.Source.Folder: string
+    body.Source.FolderID: optional string
     body.Spec: object
     body.Spec.Configs: array
     body.Spec.Configs[]: optional object
@@ -6334,6 +7789,29 @@ POST /skep/v1/stacks/{}/run:
     body.Unbuilt[]: optional string
     body.Untimed: optional array
     body.Untimed[]: optional string
+    body.Variables: optional object
+    body.Variables.Revision: number
+    body.Variables.Set: optional array
+    body.Variables.Set[]: optional object
+    body.Variables.Set[].Name: string
+    body.Variables.Set[].Value: string
+    body.Variables.Uses: object
+    body.Variables.Uses.Files: array
+    body.Variables.Uses.Files[]: optional object
+    body.Variables.Uses.Files[].Kind: '"config" | "secret"'
+    body.Variables.Uses.Files[].Name: string
+    body.Variables.Uses.Files[].Template: string
+    body.Variables.Uses.Services: array
+    body.Variables.Uses.Services[]: optional object
+    body.Variables.Uses.Services[].AllBut: optional array
+    body.Variables.Uses.Services[].AllBut[]: optional string
+    body.Variables.Uses.Services[].Environment: array
+    body.Variables.Uses.Services[].Environment[]: optional object
+    body.Variables.Uses.Services[].Environment[].Name: string
+    body.Variables.Uses.Services[].Environment[].Template: optional string
+    body.Variables.Uses.Services[].Fixed: array
+    body.Variables.Uses.Services[].Fixed[]: optional string
+    body.Variables.Uses.Services[].Name: string
   gives:
     status: "200"
     answer: object
@@ -6344,17 +7822,44 @@ POST /skep/v1/stacks/{}/run:
     answer.Changes[].Kind: '"config" | "network" | "secret" | "service"'
     answer.Changes[].Name: string
     answer.DeployedAt: optional string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
     answer.Mounts: optional array
     answer.Mounts[]: optional object
     answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
     answer.Mounts[].Service: string
     answer.Mounts[].Storage: string
     answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
     answer.Refusals: array
     answer.Refusals[]: optional object
     answer.Refusals[].IsDenied: optional boolean
     answer.Refusals[].IsGuarded: optional boolean
-    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Refusals[].Message: string
     answer.Refusals[].Name: string
     answer.Refusals[].Reason: optional object
@@ -6362,7 +7867,7 @@ POST /skep/v1/stacks/{}/run:
     answer.Refusals[].Reason.doubts: optional array
     answer.Refusals[].Reason.doubts[]: optional string
     answer.Refusals[].Reason.field: optional string
-    answer.Refusals[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Refusals[].Reason.name: optional string
     answer.Refusals[].Reason.node: optional string
     answer.Refusals[].Reason.object: optional string
@@ -6378,7 +7883,7 @@ POST /skep/v1/stacks/{}/run:
     answer.Run.ID: string
     answer.Run.IsProcess: boolean
     answer.Run.Name: string
-    answer.Run.Others: optional array
+    answer.Run.Others: array
     answer.Run.Others[]: optional object
     answer.Run.Others[].IsStopping: boolean
     answer.Run.Others[].Name: string
@@ -6647,7 +8152,7 @@ POST /skep/v1/stacks/{}/run:
     answer.Warnings[]: optional object
     answer.Warnings[].IsDenied: optional boolean
     answer.Warnings[].IsGuarded: optional boolean
-    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
     answer.Warnings[].Message: string
     answer.Warnings[].Name: string
     answer.Warnings[].Reason: optional object
@@ -6655,7 +8160,367 @@ POST /skep/v1/stacks/{}/run:
     answer.Warnings[].Reason.doubts: optional array
     answer.Warnings[].Reason.doubts[]: optional string
     answer.Warnings[].Reason.field: optional string
-    answer.Warnings[].Reason.kind: '"already-in-swarm" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "removal-under-way" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Warnings[].Reason.name: optional string
+    answer.Warnings[].Reason.node: optional string
+    answer.Warnings[].Reason.object: optional string
+    answer.Warnings[].Reason.part: optional string
+    answer.Warnings[].Reason.service: optional string
+    answer.Warnings[].Reason.task: optional string
+POST /skep/v1/stacks/{}/variables:
+  takes:
+    role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
+    body: optional object
+    body.ForPreviews: optional boolean
+    body.IsImport: optional boolean
+    body.NoDeploy: optional boolean
+    body.Remove: optional array
+    body.Remove[]: optional string
+    body.Revision: optional number
+    body.Set: optional array
+    body.Set[]: optional object
+    body.Set[].Name: string
+    body.Set[].Value: string
+  gives:
+    status: "200"
+    answer: object
+    answer.Changes: array
+    answer.Changes[]: optional object
+    answer.Changes[].Action: '"create" | "none" | "remove" | "update"'
+    answer.Changes[].ID: string
+    answer.Changes[].Kind: '"config" | "network" | "secret" | "service"'
+    answer.Changes[].Name: string
+    answer.DeployedAt: optional string
+    answer.LastImages: optional object
+    answer.LastImages.*: optional string
+    answer.LastSource: optional object
+    answer.LastSource.ComposeFiles: array
+    answer.LastSource.ComposeFiles[]: optional string
+    answer.LastSource.EnvFiles: array
+    answer.LastSource.EnvFiles[]: optional string
+    answer.LastSource.Folder: string
+    answer.LastSource.FolderID: optional string
+    answer.Mounts: optional array
+    answer.Mounts[]: optional object
+    answer.Mounts[].Outcome: '"adds-writer" | "goes-on" | "leaves" | "new" | "splits"'
+    answer.Mounts[].Service: string
+    answer.Mounts[].Storage: string
+    answer.Mounts[].Target: string
+    answer.Namesakes: optional array
+    answer.Namesakes[]: optional object
+    answer.Namesakes[].Files: array
+    answer.Namesakes[].Files[]: optional string
+    answer.Namesakes[].Repository: optional object
+    answer.Namesakes[].Repository.Commit: string
+    answer.Namesakes[].Repository.Remotes: array
+    answer.Namesakes[].Repository.Remotes[]: optional string
+    answer.Namesakes[].Repository.Root: optional string
+    answer.Namesakes[].Service: string
+    answer.Namesakes[].Source: optional object
+    answer.Namesakes[].Source.ComposeFiles: array
+    answer.Namesakes[].Source.ComposeFiles[]: optional string
+    answer.Namesakes[].Source.EnvFiles: array
+    answer.Namesakes[].Source.EnvFiles[]: optional string
+    answer.Namesakes[].Source.Folder: string
+    answer.Namesakes[].Source.FolderID: optional string
+    answer.Namesakes[].Stack: string
+    answer.Refusals: array
+    answer.Refusals[]: optional object
+    answer.Refusals[].IsDenied: optional boolean
+    answer.Refusals[].IsGuarded: optional boolean
+    answer.Refusals[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
+    answer.Refusals[].Message: string
+    answer.Refusals[].Name: string
+    answer.Refusals[].Reason: optional object
+    answer.Refusals[].Reason.address: optional string
+    answer.Refusals[].Reason.doubts: optional array
+    answer.Refusals[].Reason.doubts[]: optional string
+    answer.Refusals[].Reason.field: optional string
+    answer.Refusals[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
+    answer.Refusals[].Reason.name: optional string
+    answer.Refusals[].Reason.node: optional string
+    answer.Refusals[].Reason.object: optional string
+    answer.Refusals[].Reason.part: optional string
+    answer.Refusals[].Reason.service: optional string
+    answer.Refusals[].Reason.task: optional string
+    answer.Repository: optional object
+    answer.Repository.Commit: string
+    answer.Repository.Remotes: array
+    answer.Repository.Remotes[]: optional string
+    answer.Repository.Root: optional string
+    answer.Specs: optional object
+    answer.Specs.*: optional object
+    answer.Specs.*.EndpointSpec: optional object
+    answer.Specs.*.EndpointSpec.Mode: optional "dnsrr" | "vip"
+    answer.Specs.*.EndpointSpec.Ports: optional array
+    answer.Specs.*.EndpointSpec.Ports[]: optional object
+    answer.Specs.*.EndpointSpec.Ports[].Name: optional string
+    answer.Specs.*.EndpointSpec.Ports[].Protocol: optional "sctp" | "tcp" | "udp"
+    answer.Specs.*.EndpointSpec.Ports[].PublishMode: optional "host" | "ingress"
+    answer.Specs.*.EndpointSpec.Ports[].PublishedPort: optional number
+    answer.Specs.*.EndpointSpec.Ports[].TargetPort: optional number
+    answer.Specs.*.Labels: optional object
+    answer.Specs.*.Labels.*: optional string
+    answer.Specs.*.Mode: optional object
+    answer.Specs.*.Mode.Global: optional object
+    answer.Specs.*.Mode.GlobalJob: optional object
+    answer.Specs.*.Mode.Replicated: optional object
+    answer.Specs.*.Mode.Replicated.Replicas: optional number
+    answer.Specs.*.Mode.ReplicatedJob: optional object
+    answer.Specs.*.Mode.ReplicatedJob.MaxConcurrent: optional number
+    answer.Specs.*.Mode.ReplicatedJob.TotalCompletions: optional number
+    answer.Specs.*.Name: optional string
+    answer.Specs.*.Networks: optional array
+    answer.Specs.*.Networks[]: optional object
+    answer.Specs.*.Networks[].Addresses: optional array
+    answer.Specs.*.Networks[].Addresses[]: optional string
+    answer.Specs.*.Networks[].Aliases: optional array
+    answer.Specs.*.Networks[].Aliases[]: optional string
+    answer.Specs.*.Networks[].DriverOpts: optional object
+    answer.Specs.*.Networks[].DriverOpts.*: optional string
+    answer.Specs.*.Networks[].Target: optional string
+    answer.Specs.*.RollbackConfig: optional object
+    answer.Specs.*.RollbackConfig.Delay: optional number
+    answer.Specs.*.RollbackConfig.FailureAction: optional "continue" | "pause" | "rollback"
+    answer.Specs.*.RollbackConfig.MaxFailureRatio: optional number
+    answer.Specs.*.RollbackConfig.Monitor: optional number
+    answer.Specs.*.RollbackConfig.Order: optional "start-first" | "stop-first"
+    answer.Specs.*.RollbackConfig.Parallelism: optional number
+    answer.Specs.*.TaskTemplate: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Args: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Args[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.CapabilityAdd: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.CapabilityAdd[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.CapabilityDrop: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.CapabilityDrop[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Command: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Command[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].ConfigID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].ConfigName: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].File: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].File.GID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].File.Mode: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].File.Name: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].File.UID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Configs[].Runtime: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Nameservers: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Nameservers[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Options: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Options[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Search: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.DNSConfig.Search[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Dir: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Env: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Env[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Cmd: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Cmd[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.IntervalMs: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Path: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Port: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Standby: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Cmd: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Cmd[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Path: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Check.Standby.Port: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Devices: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Devices[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.EngineOptions: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Gpus: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Gpus[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].Cmd: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].Cmd[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].Env: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].Env[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].Privileged: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].User: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PostStart[].WorkingDir: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].Cmd: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].Cmd[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].Env: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].Env[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].Privileged: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].User: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.PreStop[].WorkingDir: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.Privileged: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.ShmSize: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.FromLabels.StdinOnce: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Groups: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Groups[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.Interval: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.Retries: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.StartInterval: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.StartPeriod: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.Test: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.Test[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Healthcheck.Timeout: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Hostname: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Hosts: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Hosts[]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Image: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Init: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Isolation: optional "default" | "hyperv" | "process"
+    answer.Specs.*.TaskTemplate.ContainerSpec.Labels: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Labels.*: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions.CreateMountpoint: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions.NonRecursive: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions.Propagation: optional "private" | "rprivate" | "rshared" | "rslave" | "shared" | "slave"
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions.ReadOnlyForceRecursive: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].BindOptions.ReadOnlyNonRecursive: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].ClusterOptions: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].Consistency: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].ImageOptions: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].ImageOptions.Subpath: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].ReadOnly: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].Source: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].Target: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Mode: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options[]: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.Options[][]: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].TmpfsOptions.SizeBytes: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].Type: optional "bind" | "cluster" | "image" | "npipe" | "tmpfs" | "volume"
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Name: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Options: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.DriverConfig.Options.*: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Labels: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Labels.*: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.NoCopy: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Mounts[].VolumeOptions.Subpath: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.OomScoreAdj: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.OpenStdin: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.AppArmor: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.AppArmor.Mode: optional "default" | "disabled"
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.CredentialSpec: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.CredentialSpec.Config: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.CredentialSpec.File: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.CredentialSpec.Registry: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.NoNewPrivileges: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Disable: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Level: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Role: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.Type: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.SELinuxContext.User: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.Seccomp: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.Seccomp.Mode: optional "custom" | "default" | "unconfined"
+    answer.Specs.*.TaskTemplate.ContainerSpec.Privileges.Seccomp.Profile: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.ReadOnly: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].File: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].File.GID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].File.Mode: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].File.Name: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].File.UID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].SecretID: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Secrets[].SecretName: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.StopGracePeriod: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.StopSignal: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Sysctls: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Sysctls.*: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.TTY: optional boolean
+    answer.Specs.*.TaskTemplate.ContainerSpec.Ulimits: optional array
+    answer.Specs.*.TaskTemplate.ContainerSpec.Ulimits[]: optional object
+    answer.Specs.*.TaskTemplate.ContainerSpec.Ulimits[].Hard: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.Ulimits[].Name: optional string
+    answer.Specs.*.TaskTemplate.ContainerSpec.Ulimits[].Soft: optional number
+    answer.Specs.*.TaskTemplate.ContainerSpec.User: optional string
+    answer.Specs.*.TaskTemplate.ForceUpdate: optional number
+    answer.Specs.*.TaskTemplate.LogDriver: optional object
+    answer.Specs.*.TaskTemplate.LogDriver.Name: optional string
+    answer.Specs.*.TaskTemplate.LogDriver.Options: optional object
+    answer.Specs.*.TaskTemplate.LogDriver.Options.*: optional string
+    answer.Specs.*.TaskTemplate.NetworkAttachmentSpec: optional object
+    answer.Specs.*.TaskTemplate.NetworkAttachmentSpec.ContainerID: optional string
+    answer.Specs.*.TaskTemplate.Networks: optional array
+    answer.Specs.*.TaskTemplate.Networks[]: optional object
+    answer.Specs.*.TaskTemplate.Networks[].Addresses: optional array
+    answer.Specs.*.TaskTemplate.Networks[].Addresses[]: optional string
+    answer.Specs.*.TaskTemplate.Networks[].Aliases: optional array
+    answer.Specs.*.TaskTemplate.Networks[].Aliases[]: optional string
+    answer.Specs.*.TaskTemplate.Networks[].DriverOpts: optional object
+    answer.Specs.*.TaskTemplate.Networks[].DriverOpts.*: optional string
+    answer.Specs.*.TaskTemplate.Networks[].Target: optional string
+    answer.Specs.*.TaskTemplate.Placement: optional object
+    answer.Specs.*.TaskTemplate.Placement.Constraints: optional array
+    answer.Specs.*.TaskTemplate.Placement.Constraints[]: optional string
+    answer.Specs.*.TaskTemplate.Placement.MaxReplicas: optional number
+    answer.Specs.*.TaskTemplate.Placement.Platforms: optional array
+    answer.Specs.*.TaskTemplate.Placement.Platforms[]: optional object
+    answer.Specs.*.TaskTemplate.Placement.Platforms[].Architecture: optional string
+    answer.Specs.*.TaskTemplate.Placement.Platforms[].OS: optional string
+    answer.Specs.*.TaskTemplate.Placement.Preferences: optional array
+    answer.Specs.*.TaskTemplate.Placement.Preferences[]: optional object
+    answer.Specs.*.TaskTemplate.Placement.Preferences[].Spread: optional object
+    answer.Specs.*.TaskTemplate.Placement.Preferences[].Spread.SpreadDescriptor: optional string
+    answer.Specs.*.TaskTemplate.PluginSpec: optional any
+    answer.Specs.*.TaskTemplate.Resources: optional object
+    answer.Specs.*.TaskTemplate.Resources.Limits: optional object
+    answer.Specs.*.TaskTemplate.Resources.Limits.MemoryBytes: optional number
+    answer.Specs.*.TaskTemplate.Resources.Limits.NanoCPUs: optional number
+    answer.Specs.*.TaskTemplate.Resources.Limits.Pids: optional number
+    answer.Specs.*.TaskTemplate.Resources.MemorySwappiness: optional number
+    answer.Specs.*.TaskTemplate.Resources.Reservations: optional object
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources: optional array
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[]: optional object
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec: optional object
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec.Kind: optional string
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].DiscreteResourceSpec.Value: optional number
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec: optional object
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec.Kind: optional string
+    answer.Specs.*.TaskTemplate.Resources.Reservations.GenericResources[].NamedResourceSpec.Value: optional string
+    answer.Specs.*.TaskTemplate.Resources.Reservations.MemoryBytes: optional number
+    answer.Specs.*.TaskTemplate.Resources.Reservations.NanoCPUs: optional number
+    answer.Specs.*.TaskTemplate.Resources.SwapBytes: optional number
+    answer.Specs.*.TaskTemplate.RestartPolicy: optional object
+    answer.Specs.*.TaskTemplate.RestartPolicy.Condition: optional "any" | "none" | "on-failure"
+    answer.Specs.*.TaskTemplate.RestartPolicy.Delay: optional number
+    answer.Specs.*.TaskTemplate.RestartPolicy.MaxAttempts: optional number
+    answer.Specs.*.TaskTemplate.RestartPolicy.Window: optional number
+    answer.Specs.*.TaskTemplate.Runtime: optional "attachment" | "container" | "plugin"
+    answer.Specs.*.UpdateConfig: optional object
+    answer.Specs.*.UpdateConfig.Delay: optional number
+    answer.Specs.*.UpdateConfig.FailureAction: optional "continue" | "pause" | "rollback"
+    answer.Specs.*.UpdateConfig.MaxFailureRatio: optional number
+    answer.Specs.*.UpdateConfig.Monitor: optional number
+    answer.Specs.*.UpdateConfig.Order: optional "start-first" | "stop-first"
+    answer.Specs.*.UpdateConfig.Parallelism: optional number
+    answer.Started: optional array
+    answer.Started[]: optional string
+    answer.Version: optional number
+    answer.Waits: optional string
+    answer.Warnings: array
+    answer.Warnings[]: optional object
+    answer.Warnings[].IsDenied: optional boolean
+    answer.Warnings[].IsGuarded: optional boolean
+    answer.Warnings[].Kind: '"config" | "network" | "secret" | "service" | "variables"'
+    answer.Warnings[].Message: string
+    answer.Warnings[].Name: string
+    answer.Warnings[].Reason: optional object
+    answer.Warnings[].Reason.address: optional string
+    answer.Warnings[].Reason.doubts: optional array
+    answer.Warnings[].Reason.doubts[]: optional string
+    answer.Warnings[].Reason.field: optional string
+    answer.Warnings[].Reason.kind: '"already-in-swarm" | "ambiguous" | "bad-field" | "bad-join-token" | "deadline" | "docker-failed" | "docker-missing" | "exists" | "guarded" | "held-by-task" | "in-use" | "is-worker" | "join-timeout" | "leave-needs-force" | "may-take-effect" | "member-removed" | "no-container" | "no-engine" | "no-leader" | "no-previous-spec" | "no-route" | "no-schedule" | "no-swarm" | "no-update" | "node-is-manager" | "node-not-connected" | "node-not-down" | "not-found" | "not-in-swarm" | "not-locked" | "not-manager" | "not-running" | "not-sent" | "out-of-sequence" | "outcome-unknown" | "overtaken" | "port-taken" | "pull-under-way" | "removal-under-way" | "stale-variables" | "swarm-has-port" | "too-large" | "unknown-call" | "wrong-unlock-key"'
     answer.Warnings[].Reason.name: optional string
     answer.Warnings[].Reason.node: optional string
     answer.Warnings[].Reason.object: optional string
@@ -6710,8 +8575,6 @@ POST /skep/v1/start:
     body.Services: array
     body.Services[]: optional string
     body.Strict: optional boolean
-    body.Unchecked: optional array
-    body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
@@ -6739,8 +8602,6 @@ POST /skep/v1/stop:
     body.Services: array
     body.Services[]: optional string
     body.Strict: optional boolean
-    body.Unchecked: optional array
-    body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
@@ -6838,6 +8699,7 @@ POST /skep/v1/volume-moves:
     answer.WaitsFor: optional object
     answer.WaitsFor.detail: optional string
     answer.WaitsFor.image: optional string
+    answer.WaitsFor.isInUse: optional boolean
     answer.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.WaitsFor.node: optional string
     answer.WaitsFor.runsOnce: optional boolean
@@ -6871,6 +8733,7 @@ POST /skep/v1/volume-moves/{}/cancel:
     answer.WaitsFor: optional object
     answer.WaitsFor.detail: optional string
     answer.WaitsFor.image: optional string
+    answer.WaitsFor.isInUse: optional boolean
     answer.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.WaitsFor.node: optional string
     answer.WaitsFor.runsOnce: optional boolean
@@ -6902,6 +8765,19 @@ POST /skep/v1/volumes/backup/accept:
 POST /skep/v1/volumes/forget:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
+    body: object
+    body.Names: array
+    body.Names[]: optional string
+  gives:
+    status: "200"
+    answer: object
+    answer.Warnings: array
+    answer.Warnings[]: optional string
+POST /skep/v1/volumes/leave:
+  takes:
+    role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Names: array
     body.Names[]: optional string
@@ -6923,6 +8799,7 @@ POST /skep/v1/volumes/policy:
 POST /skep/v1/volumes/restore:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.DryRun: optional boolean
     body.HomeIsOff: optional boolean
@@ -6970,6 +8847,7 @@ POST /skep/v1/volumes/restore:
     answer.WaitsFor: optional object
     answer.WaitsFor.detail: optional string
     answer.WaitsFor.image: optional string
+    answer.WaitsFor.isInUse: optional boolean
     answer.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.WaitsFor.node: optional string
     answer.WaitsFor.runsOnce: optional boolean
@@ -7018,6 +8896,7 @@ POST /skep/v1/volumes/snapshots:
 POST /skep/v1/volumes/use:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Copies: optional array
     body.Copies[]: optional string
@@ -7056,6 +8935,7 @@ POST /skep/v1/volumes/use:
     answer.Move.WaitsFor: optional object
     answer.Move.WaitsFor.detail: optional string
     answer.Move.WaitsFor.image: optional string
+    answer.Move.WaitsFor.isInUse: optional boolean
     answer.Move.WaitsFor.kind: '"backup" | "container-end" | "node-down" | "order" | "outdated-copy" | "pull" | "task-end" | "task-start" | "turn"'
     answer.Move.WaitsFor.node: optional string
     answer.Move.WaitsFor.runsOnce: optional boolean
@@ -7065,6 +8945,7 @@ POST /skep/v1/volumes/use:
 POST /skep/v1/volumes/{}/copies/discard:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Copies: array
     body.Copies[]: optional string
@@ -7080,6 +8961,7 @@ POST /skep/v1/volumes/{}/copies/discard:
 POST /skep/v1/volumes/{}/discard:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
   gives:
     status: "200"
     answer: object
@@ -7092,6 +8974,7 @@ POST /skep/v1/volumes/{}/discard:
 POST /skep/v1/volumes/{}/remove:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: optional object
     body.DryRun: optional boolean
     body.Node: optional string
@@ -7159,7 +9042,7 @@ label skep.after.updates:
     value: '"off" | "on"'
 label skep.api:
   takes:
-    value: '"engine" | "read"'
+    value: '"engine" | "full" | "monitor" | "read"'
 label skep.backup:
   takes:
     value: '"0 3 * * *" | "@daily" | "manual" | "none"'
@@ -7369,7 +9252,7 @@ label skep.update.timeout:
     value: '"10m"'
 label skep.volume:
   takes:
-    value: '"anywhere" | "follow" | "home" | "shared"'
+    value: '"anywhere" | "follow" | "home" | "shared" | "shared,follow"'
 label skep.volume.replicated:
   takes:
     value: '"off" | "on"'
@@ -7924,6 +9807,10 @@ metric skep_service_ok:
     type: '"gauge"'
     label service_id: string
     label service: string
+metric skep_service_preview:
+  gives:
+    type: '"gauge"'
+    label service: string
 metric skep_service_replicas_desired:
   gives:
     type: '"gauge"'
@@ -8098,7 +9985,6 @@ node label skep.edge: {}
 node label skep.reboot: {}
 service action abort-update: {}
 service action accept-data: {}
-service action keep-volumes: {}
 service action pause-schedule: {}
 service action pause-update: {}
 service action pin: {}
@@ -8155,6 +10041,9 @@ setting task-history-limit:
 setting task-limit:
   takes:
     value: string
+setting trusted-links:
+  takes:
+    value: string
 setting volume-policy:
   takes:
     value: '"anywhere" | "home"'
@@ -8202,6 +10091,7 @@ skep access create:
     --signal: optional string
     --log-driver: optional string
     --label: optional string
+    --previews: optional string
     -o: optional string
     --output: optional string
     --address: optional string
@@ -8226,6 +10116,7 @@ skep access grant:
     --signal: optional string
     --log-driver: optional string
     --label: optional string
+    --previews: optional string
     --host-rm: optional string
     --port-rm: optional string
     --path-rm: optional none | string
@@ -8243,6 +10134,7 @@ skep access grant:
     --signal-rm: optional string
     --log-driver-rm: optional string
     --label-rm: optional string
+    --previews-rm: optional string
     --json: optional switch
 skep access hand-over:
   takes:
@@ -8287,6 +10179,7 @@ skep access trust:
     --repository-id: optional string
     --project-id: optional string
     --ref: optional string
+    --pull-requests: optional switch
     --environment: optional string
     --issuer: optional string
     --claim: optional string
@@ -8314,6 +10207,7 @@ skep access trust:
     --signal: optional string
     --log-driver: optional string
     --label: optional string
+    --previews: optional string
     --json: optional switch
 skep access update:
   takes:
@@ -8338,6 +10232,7 @@ skep access update:
     --signal: optional string
     --log-driver: optional string
     --label: optional string
+    --previews: optional string
     --stack-rm: optional string
     --host-rm: optional string
     --port-rm: optional string
@@ -8356,6 +10251,7 @@ skep access update:
     --signal-rm: optional string
     --log-driver-rm: optional string
     --label-rm: optional string
+    --previews-rm: optional string
     --new-key: optional switch
     -o: optional string
     --output: optional string
@@ -8487,9 +10383,19 @@ skep backup sheet:
   takes:
     --with-secrets: optional switch
     --json: optional switch
-skep cluster-name:
+skep backup to:
   takes:
-    argument 1: optional string
+    argument 1: string
+    --password-file: optional string
+    --credentials-file: optional string
+    --ssh-key-file: optional string
+    --known-hosts-file: optional string
+    --ca-file: optional string
+    --schedule: optional string
+    --sheet: optional string
+    --without: optional string
+    -y: optional switch
+    --yes: optional switch
 skep completion:
   takes:
     argument 1: '"bash" | "fish" | "zsh"'
@@ -8521,6 +10427,7 @@ skep config list:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep config ls:
   takes:
     --format: optional string
@@ -8529,6 +10436,7 @@ skep config ls:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep config remove:
   takes:
     argument 1: string
@@ -8590,9 +10498,16 @@ skep diff:
     -c: optional string
     --compose-file: optional string
     --env-file: optional string
+    --set: optional string
+    --images-from: optional none | string
     --profile: optional string
     --pull: optional "always" | "missing" | "never" | none
     --resolve-image: optional "always" | "changed" | "never"
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --show-values: optional switch
     --json: optional switch
     --exit-code: optional switch
 skep down:
@@ -8610,6 +10525,103 @@ skep down:
     --volumes: optional switch
     --remove-orphans: optional switch
     --discard-anon-volumes: optional switch
+    --timeout: optional string
+skep env: {}
+skep env export:
+  takes:
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+skep env import:
+  takes:
+    argument 1: string
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
+    --no-deploy: optional switch
+    -d: optional switch
+    --detach: optional switch
+    --timeout: optional string
+skep env list:
+  takes:
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+    --show-values: optional switch
+skep env ls:
+  takes:
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+    --show-values: optional switch
+skep env remove:
+  takes:
+    argument 1: optional string
+    more arguments: optional string
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
+    --no-deploy: optional switch
+    -d: optional switch
+    --detach: optional switch
+    --timeout: optional string
+    --all: optional switch
+skep env rm:
+  takes:
+    argument 1: optional string
+    more arguments: optional string
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
+    --no-deploy: optional switch
+    -d: optional switch
+    --detach: optional switch
+    --timeout: optional string
+    --all: optional switch
+skep env set:
+  takes:
+    argument 1: string
+    more arguments: optional string
+    -f: optional string
+    --file: optional string
+    -p: optional string
+    --project-name: optional string
+    --previews: optional switch
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
+    --no-deploy: optional switch
+    -d: optional switch
+    --detach: optional switch
     --timeout: optional string
 skep events:
   takes:
@@ -8642,9 +10654,6 @@ skep forward:
     more arguments: optional string
     --address: optional string
 skep http: {}
-skep http access-log:
-  takes:
-    argument 1: optional "off" | "on"
 skep http acme:
   takes:
     --format: optional string
@@ -8689,6 +10698,27 @@ skep http ca:
   takes:
     --format: optional string
     --json: optional switch
+skep http claim: {}
+skep http claim list:
+  takes:
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+skep http claim ls:
+  takes:
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+skep http claim remove:
+  takes:
+    argument 1: string
+    more arguments: optional string
+skep http claim rm:
+  takes:
+    argument 1: string
+    more arguments: optional string
 skep http edges:
   takes:
     --format: optional string
@@ -8701,6 +10731,22 @@ skep http list:
     --json: optional switch
     -q: optional switch
     --quiet: optional switch
+skep http logs:
+  takes:
+    argument 1: optional string
+    more arguments: optional string
+    --since: optional string
+    --until: optional string
+    --status: optional string
+    --slower: optional string
+    --grep: optional string
+    -i: optional switch
+    --ignore-case: optional switch
+    -F: optional switch
+    --fixed-strings: optional switch
+    -n: optional string
+    --tail: optional string
+    --json: optional switch
 skep http ls:
   takes:
     --format: optional string
@@ -8758,6 +10804,7 @@ skep init:
     --data-path-port: optional string
     --default-addr-pool: optional string
     --default-addr-pool-mask-length: optional string
+    --trusted-links: optional string
 skep join:
   takes:
     argument 1: string
@@ -8790,12 +10837,6 @@ skep local up:
     --redis: optional string
     --bare: optional switch
     --folder: optional string
-skep log-limit:
-  takes:
-    --max-size: optional string
-    --max-file: optional string
-    --off: optional switch
-    --default: optional switch
 skep login:
   takes:
     argument 1: string
@@ -8867,12 +10908,6 @@ skep network doctor:
   takes:
     --format: optional string
     --json: optional switch
-skep network encryption:
-  takes:
-    argument 1: optional "off" | "on"
-skep network ingress:
-  takes:
-    argument 1: optional "closed" | "open"
 skep node: {}
 skep node add:
   takes:
@@ -8924,6 +10959,7 @@ skep node ps:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
     --no-trunc: optional switch
 skep node reboot:
   takes:
@@ -8950,6 +10986,8 @@ skep node replace:
   takes:
     argument 1: string
     argument 2: string
+    argument 3: optional string
+    more arguments: optional string
     -y: optional switch
     --yes: optional switch
     --dry-run: optional switch
@@ -8961,6 +10999,8 @@ skep node replace:
 skep node retire:
   takes:
     argument 1: string
+    argument 2: optional string
+    more arguments: optional string
     -y: optional switch
     --yes: optional switch
     --dry-run: optional switch
@@ -9024,8 +11064,77 @@ skep plan:
   takes:
     argument 1: string
     more arguments: optional string
+    --show-values: optional switch
     --json: optional switch
     --exit-code: optional switch
+skep preview: {}
+skep preview disable:
+  takes:
+    argument 1: string
+skep preview enable:
+  takes:
+    argument 1: string
+    --domain: optional string
+    --tls: optional string
+    --acme: optional switch
+    --auth: optional string
+    --max: optional string
+    --expires: optional string
+    --share: optional string
+    --share-rm: optional string
+    --path: optional none | string
+    --socket: optional string
+    --device: optional string
+    --capability: optional string
+    --allow: optional string
+    --network: optional string
+    --secret: optional string
+    --config: optional string
+    --volume: optional none | string
+    --service: optional string
+    --signal: optional string
+    --log-driver: optional string
+    --label: optional string
+    --path-rm: optional none | string
+    --socket-rm: optional string
+    --device-rm: optional string
+    --capability-rm: optional string
+    --allow-rm: optional string
+    --network-rm: optional string
+    --secret-rm: optional string
+    --config-rm: optional string
+    --volume-rm: optional none | string
+    --service-rm: optional string
+    --signal-rm: optional string
+    --log-driver-rm: optional string
+    --label-rm: optional string
+    --json: optional switch
+skep preview list:
+  takes:
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+skep preview ls:
+  takes:
+    --format: optional string
+    --json: optional switch
+    -q: optional switch
+    --quiet: optional switch
+skep preview remove:
+  takes:
+    argument 1: string
+    more arguments: optional string
+    -p: optional string
+    --project-name: optional string
+    --if-exists: optional switch
+skep preview rm:
+  takes:
+    argument 1: string
+    more arguments: optional string
+    -p: optional string
+    --project-name: optional string
+    --if-exists: optional switch
 skep ps:
   takes:
     argument 1: optional string
@@ -9036,6 +11145,7 @@ skep ps:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
     --no-trunc: optional switch
     -a: optional switch
     --all: optional switch
@@ -9182,36 +11292,6 @@ skep scale:
     -p: optional string
     --project-name: optional string
     --env-file: optional string
-skep scale list:
-  takes:
-    --format: optional string
-    --json: optional switch
-    -q: optional switch
-    --quiet: optional switch
-skep scale ls:
-  takes:
-    --format: optional string
-    --json: optional switch
-    -q: optional switch
-    --quiet: optional switch
-skep scale pin:
-  takes:
-    argument 1: string
-    argument 2: optional string
-    -d: optional switch
-    --detach: optional switch
-    -q: optional switch
-    --quiet: optional switch
-    --timeout: optional string
-skep scale unpin:
-  takes:
-    argument 1: string
-    more arguments: optional string
-    -d: optional switch
-    --detach: optional switch
-    -q: optional switch
-    --quiet: optional switch
-    --timeout: optional string
 skep secret: {}
 skep secret create:
   takes:
@@ -9240,6 +11320,7 @@ skep secret list:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep secret ls:
   takes:
     --format: optional string
@@ -9248,6 +11329,7 @@ skep secret ls:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep secret remove:
   takes:
     argument 1: string
@@ -9375,6 +11457,7 @@ skep service list:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep service logs:
   takes:
     argument 1: string
@@ -9395,6 +11478,7 @@ skep service ls:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
 skep service ps:
   takes:
     argument 1: string
@@ -9405,6 +11489,7 @@ skep service ps:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
     --no-trunc: optional switch
 skep service remove:
   takes:
@@ -9564,7 +11649,7 @@ skep service update:
 skep settings: {}
 skep settings get:
   takes:
-    argument 1: '"autolock" | "careful" | "cert-expiry" | "cluster-name" | "dispatcher-heartbeat" | "http-access-log" | "image-copies" | "log-limit" | "max-snapshots" | "metrics-port" | "network-encryption" | "network-ingress" | "snapshot-interval" | "task-history-limit" | "task-limit" | "volume-policy"'
+    argument 1: '"autolock" | "careful" | "cert-expiry" | "cluster-name" | "dispatcher-heartbeat" | "http-access-log" | "image-copies" | "log-limit" | "max-snapshots" | "metrics-port" | "network-encryption" | "network-ingress" | "snapshot-interval" | "task-history-limit" | "task-limit" | "trusted-links" | "volume-policy"'
     --format: optional string
     --json: optional switch
 skep settings list:
@@ -9625,6 +11710,9 @@ skep settings set task-history-limit:
 skep settings set task-limit:
   takes:
     argument 1: string
+skep settings set trusted-links:
+  takes:
+    argument 1: string
 skep settings set volume-policy:
   takes:
     argument 1: '"anywhere" | "home"'
@@ -9651,6 +11739,8 @@ skep stack deploy:
     -c: optional string
     --compose-file: optional string
     --env-file: optional string
+    --set: optional string
+    --images-from: optional none | string
     --profile: optional string
     --pull: optional "always" | "missing" | "never" | none
     --resolve-image: optional "always" | "changed" | "never"
@@ -9698,6 +11788,7 @@ skep stack ps:
     --quiet: optional switch
     -f: optional string
     --filter: optional string
+    --show-values: optional switch
     --no-trunc: optional switch
 skep stack remove:
   takes:
@@ -9763,13 +11854,6 @@ skep stop:
     --detach: optional switch
     --discard-anon-volumes: optional switch
     --timeout: optional string
-skep task-limit:
-  takes:
-    argument 1: optional string
-    --format: optional string
-    --json: optional switch
-    -q: optional switch
-    --quiet: optional switch
 skep top:
   takes:
     argument 1: optional string
@@ -9830,6 +11914,8 @@ skep up:
     -c: optional string
     --compose-file: optional string
     --env-file: optional string
+    --set: optional string
+    --images-from: optional none | string
     --profile: optional string
     --pull: optional "always" | "missing" | "never" | none
     --resolve-image: optional "always" | "changed" | "never"
@@ -9844,13 +11930,17 @@ skep up:
     --end-steps: optional switch
     --with-registry-auth: optional switch
     --timeout: optional string
-    -d: optional switch
-    --detach: optional switch
-    --rollback: optional switch
+    --preview: optional string
+    --empty: optional switch
+    --reset-data: optional switch
+    --json: optional switch
     -f: optional string
     --file: optional string
     -p: optional string
     --project-name: optional string
+    -d: optional switch
+    --detach: optional switch
+    --rollback: optional switch
     --remove-orphans: optional switch
     --wait: optional switch
 skep update: {}
@@ -9937,11 +12027,18 @@ skep volume forget:
   takes:
     argument 1: string
     more arguments: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
 skep volume import:
   takes:
     argument 1: string
     argument 2: string
     --node: optional string
+skep volume leave:
+  takes:
+    argument 1: string
+    more arguments: optional string
 skep volume list:
   takes:
     --format: optional string
@@ -9969,9 +12066,6 @@ skep volume moves:
     --json: optional switch
     -q: optional switch
     --quiet: optional switch
-skep volume policy:
-  takes:
-    argument 1: optional "anywhere" | "home"
 skep volume remove:
   takes:
     argument 1: string
@@ -10027,6 +12121,9 @@ skep volume use:
   takes:
     argument 1: string
     more arguments: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     --copy: optional string
     -d: optional switch
     --detach: optional switch
