@@ -44,7 +44,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     sites: { args: [], minutes: 12 },
     run: { args: [], minutes: 5 },
     stacks: { args: [], minutes: 8 },
-    "deploy-sequences": { args: [], minutes: 20 },
+    "deploy-sequences": { args: [], minutes: 38 },
     "deploy-over-ssh": { args: [], minutes: 4 },
     "deploy-races": { args: seeded, minutes: 8 },
     "postgres-ha": { args: [], minutes: 55 },
