@@ -6,19 +6,19 @@ import type { Shape } from "../util/document.ts";
 import type { Node } from "./objects.ts";
 
 /** The level of this build. */
-export const FEATURE_LEVEL = 7;
+export const FEATURE_LEVEL = 8;
 /**
  * The level of the previous release. Every node that takes part in the cluster has it, and so does
  * each kind, field and label that names no level.
  */
-export const BASE_LEVEL = 6;
+export const BASE_LEVEL = 7;
 /** Of a version before the previous release, and of a node that has reported none. */
 const NO_LEVEL = 0;
 
 /** The first release of each level, oldest first. */
 const RELEASES = [
-  { major: 0, minor: 6, level: 6 },
   { major: 0, minor: 7, level: 7 },
+  { major: 0, minor: 8, level: 8 },
 ] as const;
 
 /** A kind, a field or a label that came after the base level. */
@@ -46,19 +46,19 @@ export function levelOfVersion(version: string): number {
   return reached.at(-1)?.level ?? NO_LEVEL;
 }
 
-/** The first release that has a level, like "0.7.0". Empty for a level that this build lacks. */
+/** The first release that has a level, like "0.8.0". Empty for a level that this build lacks. */
 export function releaseOf(level: number): string {
   const first = RELEASES.find((one) => one.level >= level);
   return first ? `${first.major}.${first.minor}.0` : "";
 }
 
-/** The releases that have a level, like "Skep 0.7.0 or later". */
+/** The releases that have a level, like "Skep 0.8.0 or later". */
 export function releasesWith(level: number): string {
   const first = releaseOf(level);
   return first ? `Skep ${first} or later` : "a later release of Skep";
 }
 
-/** Continues a node's name, like "runs Skep 0.6.0 (level 6)". */
+/** Continues a node's name, like "runs Skep 0.7.0 (level 7)". */
 export function runsVersion(version: string | undefined): string {
   if (!version) return "has not reported its version";
   const level = levelOfVersion(version);

@@ -1,7 +1,7 @@
 import { ClusterError } from "../util/errors.ts";
 
 /** A test compares it with package.json. */
-export const SKEP_VERSION = "0.7.0";
+export const SKEP_VERSION = "0.8.0";
 
 /**
  * The version of the node protocol and of Raft log entries. A build also speaks the previous one,

@@ -14,6 +14,7 @@ const COMMITS = {
   "0.4.0": "b4083ef7d671447d1fb68f30dc9442d84dd5a2dc",
   "0.5.0": "1e2baa7f993c4ff30180893855aa1a7151128a01",
   "0.6.0": "991646d59fece62a4205cd00c299e7bd14b05e43",
+  "0.7.0": "41b2a848d59fd3f51b9febd7c3e021f5fd07c9db",
 } as const;
 
 export type Release = keyof typeof COMMITS;
