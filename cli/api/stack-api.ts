@@ -1,7 +1,8 @@
 /** The requests that the commands for stacks share. */
 
-import type { DeployQuery, GuardQuery } from "../../shared/contract/common.ts";
+import type { DeployQuery } from "../../shared/contract/common.ts";
 import type { StackRollbackRequest } from "../../shared/contract/stacks.ts";
+import type { Consent } from "../../shared/domain/api/findings.ts";
 import type {
   StackDeploy,
   StackObjectKind,
@@ -57,7 +58,7 @@ export function postToStack(
   name: string,
   action: "rollback",
   body: StackRollbackRequest,
-  query?: GuardQuery,
+  query?: Consent,
 ): Promise<StackRollback>;
 export async function postToStack(
   context: CliContext,

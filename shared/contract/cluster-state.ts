@@ -1,5 +1,6 @@
 /** The routes that compare, repair, back up and recover the cluster's state. */
 
+import type { Consent } from "../domain/api/findings.ts";
 import type { RaftStatus } from "../domain/api/raft-report.ts";
 import type { ApiComparison } from "../domain/api/state-comparison.ts";
 import type { BackupSecrets } from "../domain/objects.ts";
@@ -18,7 +19,7 @@ import type {
 import type { BackupProgress, BackupStart } from "../features/volume-backups/backup-report.ts";
 import type { How } from "../features/volume-backups/backups-topic.ts";
 import type { MoveReport } from "../features/volume-moves/move-report.ts";
-import type { Done, GuardQuery } from "./common.ts";
+import type { Done } from "./common.ts";
 import type { Bytes } from "./media.ts";
 import type { BackupOptions } from "./volumes.ts";
 
@@ -101,10 +102,10 @@ export interface ClusterStateRoutes {
 
   "GET /skep/v1/backup": { answer: Bytes<"application/vnd.skep.backup"> };
   "POST /skep/v1/backup/place/test": { body: PlaceTestRequest; answer: PlaceTest };
-  "POST /skep/v1/backup/place": { query: GuardQuery; body: PlaceRequest; answer: ScheduleChange };
+  "POST /skep/v1/backup/place": { query: Consent; body: PlaceRequest; answer: ScheduleChange };
   "GET /skep/v1/backup/schedule": { answer: ScheduleReport };
   "POST /skep/v1/backup/schedule": {
-    query: GuardQuery;
+    query: Consent;
     body: BackupScheduleRequest;
     answer: ScheduleChange;
   };

@@ -10,7 +10,7 @@ import type {
   ApiTask,
   ApiVersions,
 } from "../domain/api/api-types.ts";
-import type { Guard } from "../domain/api/guard.ts";
+import type { Consent } from "../domain/api/findings.ts";
 import type {
   ConfigSpec,
   NetworkSpec,
@@ -39,7 +39,7 @@ interface Listing<Item, Query = unknown> {
 }
 
 interface Removal {
-  query: { force?: boolean; guard?: Guard };
+  query: { force?: boolean } & Consent;
   answer: Empty;
 }
 
@@ -47,8 +47,7 @@ interface Warned {
   readonly Warnings?: readonly string[] | null;
 }
 
-interface ServiceWrite {
-  guard?: Guard;
+interface ServiceWrite extends Consent {
   resolveImage?: "always" | "never";
 }
 
@@ -118,7 +117,7 @@ export interface DockerRoutes extends NodeEngineRoutes {
   "GET /nodes": Listing<ApiNode>;
   "GET /nodes/:id": { answer: ApiNode };
   "POST /nodes/:id/update": {
-    query: { version: number; warnings?: 1; guard?: Guard };
+    query: { version: number; warnings?: 1 } & Consent;
     /** The manager checks the role and the availability, so a client may pass on a user's text. */
     body: Given<Omit<NodeSpec, "Role" | "Availability"> & { Role?: string; Availability?: string }>;
     answer: Empty | Warned;

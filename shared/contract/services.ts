@@ -1,4 +1,6 @@
 /** The routes of services and their tasks, and of secrets and configs. */
+
+import type { Consent } from "../domain/api/findings.ts";
 import type { TopEntry } from "../domain/api/node-reports.ts";
 import type { WhyReport } from "../domain/api/plan-report.ts";
 import type { ServiceVersion } from "../domain/api/service-report.ts";
@@ -6,7 +8,7 @@ import type { Setting } from "../domain/api/settings-report.ts";
 import type { TraceReport } from "../domain/api/trace-report.ts";
 import type { UsageHistory } from "../domain/api/usage-report.ts";
 import type { ConfigSpec, SecretSpec } from "../domain/spec.ts";
-import type { GuardQuery, Warned } from "./common.ts";
+import type { Warned } from "./common.ts";
 import type { Empty } from "./media.ts";
 
 /** `Seen` is for every action. Each other field belongs to one. */
@@ -49,7 +51,7 @@ interface FileUpdate<Spec> {
 
 export interface ServiceRoutes {
   "POST /skep/v1/services/:id/:action": {
-    query: GuardQuery & {
+    query: Consent & {
       /** With 1, the answer has `Warnings`. Otherwise it is empty, with the status 204. */
       warnings?: 1;
     };

@@ -1,5 +1,6 @@
 /** The routes that deploy stacks, and list and bring back their versions. */
 
+import type { Consent } from "../domain/api/findings.ts";
 import type { ServiceDifference } from "../domain/api/settings-report.ts";
 import type {
   OwnDeploy,
@@ -17,7 +18,7 @@ import type {
   VariablesResult,
 } from "../domain/api/stack-variables.ts";
 import type { StackVolumes, StackVolumesRequest } from "../domain/api/stack-volumes.ts";
-import type { DeployQuery, GuardQuery } from "./common.ts";
+import type { DeployQuery } from "./common.ts";
 
 export interface StackRollbackRequest {
   /** The version to bring back. By default, it is the one before. */
@@ -69,21 +70,21 @@ export interface StackRoutes {
     answer: StackResult;
   };
   "GET /skep/v1/stacks/:id/rollback": {
-    query: GuardQuery & {
+    query: Consent & {
       /** The version to bring back. By default, it is the one before. */
       to?: number;
     };
     answer: StackRollback;
   };
   "POST /skep/v1/stacks/:id/rollback": {
-    query: GuardQuery;
+    query: Consent;
     body: StackRollbackRequest;
     answer: StackRollback;
   };
   "GET /skep/v1/stacks/:id/variables": { answer: VariablesReport };
   "GET /skep/v1/stacks/:id/variables/values": { answer: VariablesReport };
   "POST /skep/v1/stacks/:id/variables": {
-    query: GuardQuery;
+    query: Consent;
     body: VariablesChange;
     answer: VariablesResult;
   };

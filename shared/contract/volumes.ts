@@ -1,5 +1,6 @@
 /** The routes of volumes: their homes, copies, moves and backups. */
 
+import type { Consent } from "../domain/api/findings.ts";
 import type { VolumePolicy, VolumeReport } from "../domain/api/volume-report.ts";
 import type { BackupSecrets } from "../domain/objects.ts";
 import type {
@@ -16,7 +17,7 @@ import type {
   UseReport,
 } from "../features/volume-copies/copy-report.ts";
 import type { MoveReport, SizeReport } from "../features/volume-moves/move-report.ts";
-import type { Done, GuardQuery, Warned } from "./common.ts";
+import type { Done, Warned } from "./common.ts";
 import type { Bytes } from "./media.ts";
 
 export interface UseRequest {
@@ -100,12 +101,12 @@ export interface VolumeRoutes {
     answer: readonly VolumeReport[];
   };
   "POST /skep/v1/volumes/forget": {
-    query: GuardQuery;
+    query: Consent;
     body: { Names: readonly string[] };
     answer: Warned;
   };
   "POST /skep/v1/volumes/leave": {
-    query: GuardQuery;
+    query: Consent;
     body: { Names: readonly string[] };
     answer: Warned;
   };
@@ -122,15 +123,15 @@ export interface VolumeRoutes {
     answer: CopySurvey;
   };
   "GET /skep/v1/volume-copies/:id/deletion": { answer: DeletionProgress };
-  "POST /skep/v1/volumes/use": { query: GuardQuery; body: UseRequest; answer: UseReport };
-  "POST /skep/v1/volumes/:id/discard": { query: GuardQuery; answer: DeletionReport };
+  "POST /skep/v1/volumes/use": { query: Consent; body: UseRequest; answer: UseReport };
+  "POST /skep/v1/volumes/:id/discard": { query: Consent; answer: DeletionReport };
   "POST /skep/v1/volumes/:id/copies/discard": {
-    query: GuardQuery;
+    query: Consent;
     body: { Copies: readonly string[] };
     answer: DeletionReport;
   };
   "POST /skep/v1/volumes/:id/remove": {
-    query: GuardQuery;
+    query: Consent;
     body: {
       /** By default, the volume's home, or the only node that has it. */
       Node?: string | undefined;
@@ -163,5 +164,5 @@ export interface VolumeRoutes {
   };
   "POST /skep/v1/volumes/snapshots": { body: SnapshotsRequest; answer: SnapshotList };
   "GET /skep/v1/volumes/extract": { query: ExtractQuery; answer: Bytes };
-  "POST /skep/v1/volumes/restore": { query: GuardQuery; body: RestoreRequest; answer: MoveReport };
+  "POST /skep/v1/volumes/restore": { query: Consent; body: RestoreRequest; answer: MoveReport };
 }

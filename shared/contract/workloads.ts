@@ -1,4 +1,6 @@
 /** The routes that run, stop, scale, move and migrate services, and that search their logs. */
+
+import type { Consent } from "../domain/api/findings.ts";
 import type { Schedule } from "../domain/api/service-report.ts";
 import type { StopRequest, StopResult } from "../domain/specs/stopped.ts";
 import type { ScaleDetails, ScaleReport } from "../features/autoscale/scale-report.ts";
@@ -12,7 +14,7 @@ import type {
   RunRequest,
   RunStatus,
 } from "../features/run/api.ts";
-import type { DeployQuery, Done, GuardQuery, Warned } from "./common.ts";
+import type { DeployQuery, Done, Warned } from "./common.ts";
 import type { JsonLines } from "./media.ts";
 
 interface WatchQuery {
@@ -76,7 +78,7 @@ interface RequestSearchQuery {
 }
 
 interface StopRoute {
-  query: GuardQuery;
+  query: Consent;
   body: StopRequest;
   answer: StopResult;
 }

@@ -25,6 +25,8 @@ const VALUES = {
   "too-large": [],
   /** A node must have the new image before the change can be checked, and is still pulling it. */
   "pull-under-way": [],
+  /** A rule refuses the change, and no yes passes it. */
+  refused: [],
 
   /** The server has no such path. */
   "no-route": [],
@@ -80,7 +82,40 @@ export type ErrorReason = Tagged & {
   readonly field?: string;
   /** The wrong value's place below `field`, where Docker's text says that only in words. */
   readonly part?: string;
+  /** All that the rules have found, if they keep the change from being made. */
+  readonly findings?: readonly Finding[];
 };
+
+/**
+ * What a rule says of a change, or what Skep alters in it.
+ * @schema ChangeFinding
+ */
+export interface Finding {
+  /** The same harm has the same id in the next request, so that `accept` can name it. */
+  readonly ID: string;
+  /** The rule's id. Absent for `alters`. */
+  readonly Rule?: string;
+  readonly Verdict: "asks" | "refuses" | "alters";
+  /** With `variables`, `Name` is the stack's. */
+  readonly Kind:
+    | "service"
+    | "secret"
+    | "network"
+    | "variables"
+    | "stack"
+    | "node"
+    | "volume"
+    | "cluster"
+    | "file";
+  readonly Name: string;
+  /** The path of the field that has the fault. `Harm` then begins with it and a colon. */
+  readonly Field?: string;
+  readonly Harm: string;
+  /** How to make the change without the harm, or that one change on purpose. It may be empty. */
+  readonly WayAhead: string;
+  /** The request has accepted it. */
+  readonly IsAccepted?: boolean;
+}
 
 export type ReasonKind = ErrorReason["kind"];
 
@@ -110,9 +145,10 @@ export function parseReason(
 ): ErrorReason | undefined {
   const given: Readonly<Record<string, unknown>> = Object(sent);
   const { kind, doubts } = given;
-  const isText = (value: unknown): value is string => typeof value === "string";
+  const findings = parseFindings(given["findings"], clean);
+  const found = findings.length > 0 && { findings };
   if (kind === "guarded" && Array.isArray(doubts) && doubts.every(isText)) {
-    return { kind, doubts: doubts.map(clean) };
+    return { kind, doubts: doubts.map(clean), ...found };
   }
   if (!isText(kind) || !Object.hasOwn(VALUES, kind)) return undefined;
   const optional = ["field", "part"].filter((name) => given[name] !== undefined);
@@ -122,5 +158,28 @@ export function parseReason(
     if (!isText(value)) return undefined;
     reason[name] = clean(value);
   }
-  return reason as unknown as ErrorReason;
+  return { ...reason, ...found } as unknown as ErrorReason;
+}
+
+/** Leaves out what is no finding. */
+export function parseFindings(sent: unknown, clean: (text: string) => string): readonly Finding[] {
+  return (Array.isArray(sent) ? sent : []).flatMap((one) => {
+    const { ID, Verdict, Kind, Name, Harm, WayAhead, Rule, Field, IsAccepted } = Object(one);
+    if (![ID, Verdict, Kind, Name, Harm, WayAhead].every(isText)) return [];
+    return {
+      ID: clean(ID),
+      ...(isText(Rule) && { Rule: clean(Rule) }),
+      Verdict,
+      Kind,
+      Name: clean(Name),
+      ...(isText(Field) && { Field: clean(Field) }),
+      Harm: clean(Harm),
+      WayAhead: clean(WayAhead),
+      ...(IsAccepted === true && { IsAccepted }),
+    };
+  });
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === "string";
 }

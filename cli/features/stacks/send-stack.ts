@@ -1,8 +1,8 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
 
-import type { GuardQuery } from "../../../shared/contract/common.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import { reasonInText } from "../../../shared/domain/api/docker-refusals.ts";
+import type { Consent } from "../../../shared/domain/api/findings.ts";
 import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
 import { type ConfigSpec, MAX_FILE_BYTES, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
@@ -37,7 +37,7 @@ export async function sendStack(
   const images = deploy.Spec.Services.flatMap(
     (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
   );
-  const send = (guard: GuardQuery): Promise<StackResult> => {
+  const send = (guard: Consent): Promise<StackResult> => {
     const sent = postToStack(context, name, "deploy", deploy, { ...query, ...guard });
     return withImageProgress(context, isCheck ? [] : images, sent);
   };

@@ -1,6 +1,7 @@
 /** What `skep plan` and `skep why` answer, in the spelling of the Docker API. */
 
 import type { ScaleReport } from "../../features/autoscale/scale-report.ts";
+import type { Finding } from "../../util/error-reason.ts";
 import type { Advice } from "../advice.ts";
 import type { VolumeReport } from "./volume-report.ts";
 
@@ -103,6 +104,8 @@ export interface PlannedMove {
 
 export interface PlanReport {
   readonly Objects: readonly (PlannedObject | PlannedService)[];
+  /** What the rules have found in the plan's requests, refused ones too, and what Skep has altered. */
+  readonly Findings?: readonly Finding[];
   /** False if following the updates to their end took too long. */
   readonly Finished: boolean;
 }

@@ -1,6 +1,6 @@
 /** A whole stack as one request, and the manager's answer: `POST /skep/v1/stacks/NAME/deploy`. */
 
-import type { ErrorReason } from "../../util/error-reason.ts";
+import type { ErrorReason, Finding } from "../../util/error-reason.ts";
 import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "../spec.ts";
 import type { ServiceDifference } from "./settings-report.ts";
 import type { DeployVariables } from "./stack-variables.ts";
@@ -59,6 +59,8 @@ export interface StackDeploy {
   readonly RegistryAuth?: Readonly<Record<string, string>>;
   /** Answers as a deploy would, and changes nothing. What needs a yes is a warning, unless the query has `guard=refuse`. */
   readonly Check?: boolean;
+  /** The client has checked that no value is empty only because a variable is not set. */
+  readonly ChecksVariables?: boolean;
   /** No job runs again for a service that `Spec` lacks. */
   readonly IsPart?: boolean;
   /** Unchanged jobs without a schedule run again, as with `docker stack deploy`. */
@@ -209,6 +211,8 @@ export interface StackResult {
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;
   /** What becomes of the data of the changed services, if they have any. */
   readonly Mounts?: readonly MountReport[];
+  /** What the rules have found, and what Skep has altered. `Warnings` and `Refusals` have their texts. */
+  readonly Findings?: readonly Finding[];
   readonly Warnings: readonly StackRemark[];
   /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
   readonly Refusals: readonly StackRemark[];

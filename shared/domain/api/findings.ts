@@ -1,0 +1,49 @@
+/** What the rules find in a change, and how a client accepts that. docs/reference/rules.md lists the rules. */
+
+import type { Finding } from "../../util/error-reason.ts";
+import { ClusterError, type ErrorCode } from "../../util/errors.ts";
+
+export const GUARDS = ["refuse", "accept"] as const;
+export type Guard = (typeof GUARDS)[number];
+
+/** The parameters with which a request says yes. */
+export interface Consent {
+  /** `accept` accepts all findings that ask. `refuse` says that the client can ask its user. */
+  readonly guard?: Guard;
+  /** Accepts the findings with these `ID`s, and all of these rules. Commas separate them. */
+  readonly accept?: string;
+}
+
+/** `skep` and the page can say yes. The docker CLI can't, and stands for all other clients. */
+export type ClientKind = "skep" | "docker";
+
+/** Accepts these findings, and no others. */
+export function consentTo(findings: readonly Finding[], rules: readonly string[] = []): Consent {
+  const ids = findings.flatMap(({ ID, Verdict }) => (Verdict === "asks" ? ID : []));
+  const accept = [...new Set([...rules, ...ids])].join(",");
+  return { guard: "refuse", ...(accept !== "" && { accept }) };
+}
+
+/** True if the finding keeps the change from being made. */
+export function blocks({ Verdict, IsAccepted }: Finding): boolean {
+  return Verdict !== "alters" && !IsAccepted;
+}
+
+export function findingText(finding: Finding, client: ClientKind): string {
+  const { Rule, Verdict, Harm, WayAhead } = finding;
+  const text = WayAhead === "" ? Harm : `${Harm}. ${WayAhead}`;
+  if (Verdict !== "asks") return text;
+  return client === "skep" ? `${text}. To go on anyway: --accept ${Rule}` : `${text} (${Rule})`;
+}
+
+/** The error for a change that only lacks a yes. */
+export function questionError(
+  findings: readonly Finding[],
+  client: ClientKind,
+  code: ErrorCode = "FAILED_PRECONDITION",
+): ClusterError {
+  const doubts = findings.filter(blocks).map((one) => findingText(one, client));
+  const lines = ["nothing was changed, because of what would follow:", ...doubts];
+  const reason = { kind: "guarded", doubts, findings } as const;
+  return new ClusterError(code, lines.join("\n  "), { reason });
+}
