@@ -268,6 +268,7 @@ function infoText({ Name, ServerVersion, Swarm: local }: ApiInfo): string {
   const member = local.NodeID !== "";
   const manager = local.ControlAvailable;
   const answer = manager ? "yes" : "no";
+  const rise = local.FeatureLevelRise ? `, ${local.FeatureLevelRise}` : "";
   return factLines(11, [
     ["Name", Name],
     ["Version", ServerVersion],
@@ -278,7 +279,7 @@ function infoText({ Name, ServerVersion, Swarm: local }: ApiInfo): string {
     ["Manager", member ? answer : undefined],
     ["Cluster", manager ? (local.Cluster?.ID ?? "") : undefined],
     ["Nodes", manager ? `${local.Nodes ?? 0} (${local.Managers ?? 0} managers)` : undefined],
-    ["Level", local.FeatureLevel?.toString()],
+    ["Level", local.FeatureLevel?.toString().concat(rise)],
     ...(local.RemoteManagers ?? []).map((peer): Fact => ["Manager", `${peer.Addr} ${peer.NodeID}`]),
   ]);
 }

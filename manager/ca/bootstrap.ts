@@ -86,6 +86,7 @@ export function writeFirstCluster(
   first: Pick<FirstCluster, "cluster" | "node">,
 ): void {
   if (tx.count("cluster") > 0) return;
+  tx.raiseLevel();
   const specSince = tx.index;
   tx.create("cluster", { ...first.cluster, specSince });
   if (tx.get("node", first.node.id) === undefined) tx.create("node", { ...first.node, specSince });

@@ -34,7 +34,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
-import { checkMayManage } from "../store/managers-level.ts";
+import { checkNodeLevel } from "../store/cluster-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { settleAddresses } from "./address-claim.ts";
@@ -128,9 +128,8 @@ async function issue(
   if (decided.kind === "refused") throw decided.error;
   if (decided.kind === "renewal") checkPace(options, decided.nodeId);
   const skepVersion = parseVersion(context.skepVersion);
-  if (decided.kind === "new" && decided.role === "manager") {
-    options.store.view((tx) => checkMayManage(tx, "this node", skepVersion));
-  }
+  if (decided.kind === "new")
+    options.store.view((tx) => checkNodeLevel(tx, "this node", skepVersion));
   const csrPem = parseCsr(request.csrPem);
   const hostname = parseHostname(request.hostname ?? "");
   const { kind, nodeId, role, clusterId, lifeMs } = decided;

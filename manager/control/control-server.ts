@@ -172,10 +172,8 @@ export class Control implements LeaderRequests<Signed> {
     request: Request,
     signal: AbortSignal,
   ): Promise<Response> {
-    const { store, consensus, leader, features } = this.#ports;
-    const { members, raftId } = consensus.status();
-    const self = members.find((member) => member.raftId === raftId)?.nodeId;
-    store.view((tx) => checkLeaderKnows(tx, to.nodeId, self, request, labelsOf(features)));
+    const { store, leader, features } = this.#ports;
+    store.view((tx) => checkLeaderKnows(tx, to.nodeId, request, labelsOf(features)));
     return await leader.call(to, method, request, signal).catch((error: unknown) => {
       throw store.view((tx) => explainRefusal(tx, to.nodeId, error));
     });

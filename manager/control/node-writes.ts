@@ -16,7 +16,7 @@ import { DAY_MS } from "../../shared/util/time-units.ts";
 import { parseSwitch } from "../../shared/util/typed-text.ts";
 import { hasWriter } from "../orchestrator/failover.ts";
 import type { RaftMember } from "../raft/consensus.ts";
-import { checkMayManage } from "../store/managers-level.ts";
+import { checkNodeLevel } from "../store/cluster-level.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { answeringText, SILENCE_IT } from "../volumes/sole-writers.ts";
@@ -53,7 +53,7 @@ export function updateNode(
   const node = find(tx, "node", id);
   if (node.spec.Role === "manager" && spec.Role === "worker") checkDemotion(tx, node, raft);
   if (node.spec.Role !== "manager" && spec.Role === "manager") {
-    checkMayManage(tx, `node ${hostnameOf(node)}`, node.description?.skepVersion);
+    checkNodeLevel(tx, `node ${hostnameOf(node)}`, node.description?.skepVersion);
   }
   tx.update("node", {
     ...node,

@@ -25,16 +25,16 @@ function ledBy(skepVersion: string): State {
 function forward(state: State, document: object, id?: string): () => void {
   const specJson = new TextEncoder().encode(JSON.stringify(document));
   const request = { kind: "service", specJson, ...(id !== undefined && { id }) };
-  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request, LABELS_WITH_NEWEST);
+  return () => checkLeaderKnows(state, LEADER, request, LABELS_WITH_NEWEST);
 }
 
 test("a label that the leader does not know is not forwarded, however the spec is spelt", () => {
   const document = { labels: { "skep.newest": "on" } };
-  expect(forward(ledBy("0.6.0"), document)).toThrow(
-    "the label skep.newest needs feature level 7 on every manager, but the manager host-a runs",
+  expect(forward(ledBy("0.7.0"), document)).toThrow(
+    "the label skep.newest needs feature level 8, which this swarm gets when all nodes have run",
   );
   const typed = { Labels: { "Skep.Newest": "on" } };
-  expect(forward(ledBy("0.6.0"), typed)).toThrow("the label skep.newest needs feature level 7");
+  expect(forward(ledBy("0.7.0"), typed)).toThrow("the label skep.newest needs feature level 8");
   expect(forward(ledBy(SKEP_VERSION), document)).not.toThrow();
 });
 
@@ -42,33 +42,33 @@ test("a stack with such a label is not forwarded either", () => {
   const deploy = (Labels: object) => () => {
     const body = { Spec: { Services: [{ Name: "shop_db" }, { Name: "shop_web", Labels }] } };
     const request = { action: "deploy-stack", argumentsJson: Buffer.from(JSON.stringify(body)) };
-    checkLeaderKnows(ledBy("0.6.0"), LEADER, "b" as NodeId, request, LABELS_WITH_NEWEST);
+    checkLeaderKnows(ledBy("0.7.0"), LEADER, request, LABELS_WITH_NEWEST);
   };
-  expect(deploy({ "skep.newest": "on" })).toThrow("skep.newest needs feature level 7");
+  expect(deploy({ "skep.newest": "on" })).toThrow("skep.newest needs feature level 8");
   expect(deploy({ "skep.http": "shop.test:80" })).not.toThrow();
 });
 
 test("other labels, and those that the service has already, are left to the leader", () => {
-  expect(forward(ledBy("0.6.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
-  expect(forward(ledBy("0.6.0"), { Labels: { "skep.newest": "off" } }, "db")).not.toThrow();
+  expect(forward(ledBy("0.7.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
+  expect(forward(ledBy("0.7.0"), { Labels: { "skep.newest": "off" } }, "db")).not.toThrow();
 });
 
 test("an unknown call names the older leader, and other errors stay as they are", () => {
-  expect(explainRefusal(ledBy("0.6.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
+  expect(explainRefusal(ledBy("0.7.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
     code: "FAILED_PRECONDITION",
-    message: expect.stringContaining("manager host-a runs Skep 0.6.0 (level 6) and does not know"),
+    message: expect.stringContaining("manager host-a runs Skep 0.7.0 (level 7) and does not know"),
   });
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
   const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
-  expect(explainRefusal(ledBy("0.6.0"), LEADER, other)).toBe(other);
+  expect(explainRefusal(ledBy("0.7.0"), LEADER, other)).toBe(other);
 });
 
 test("an unknown action names the older leader", () => {
   const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume", {
     reason: { kind: "unknown-call" },
   });
-  expect(explainRefusal(ledBy("0.6.0"), LEADER, unknown).message).toContain(
-    "host-a runs Skep 0.6.0 (level 6) and does not know this command",
+  expect(explainRefusal(ledBy("0.7.0"), LEADER, unknown).message).toContain(
+    "host-a runs Skep 0.7.0 (level 7) and does not know this command",
   );
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, unknown)).toBe(unknown);
 });

@@ -13,7 +13,7 @@ import { conform, list, map, object, parseJson, string } from "../../shared/util
 import { isBecause } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
-import { checkManagersKnow } from "../store/managers-level.ts";
+import { aboveLevel } from "../store/cluster-level.ts";
 import { featuresByTable, newFeature } from "../store/new-feature.ts";
 import { KINDS, TABLE_NAMES } from "../store/schema.ts";
 import type { ReadTx, TableName } from "../store/types.ts";
@@ -34,14 +34,10 @@ function olderLeader(tx: ReadTx, leaderId: NodeId): Node | undefined {
   return leader && Math.max(levelOf(leader), tx.level) < FEATURE_LEVEL ? leader : undefined;
 }
 
-/**
- * Throws if the request's spec has a field or a label that the leader does not know.
- * @param self this manager
- */
+/** Throws if the request's spec has a field or a label that the leader does not know. */
 export function checkLeaderKnows(
   tx: ReadTx,
   leaderId: NodeId,
-  self: NodeId | undefined,
   request: Forwarded,
   labels: readonly Label[],
 ): void {
@@ -52,7 +48,7 @@ export function checkLeaderKnows(
     const stored = tx.get("service", id as ServiceId)?.spec;
     const spec = table === "service" ? respellLabels(typed as ServiceSpec, labels, stored) : typed;
     const feature = newFeature(features[table], tx.get(table, id), { spec }, levelOf(leader));
-    if (feature !== undefined) checkManagersKnow(tx, feature, self);
+    if (feature !== undefined) throw aboveLevel(tx, feature);
   }
 }
 

@@ -15,6 +15,7 @@ import { newId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
+import { belowLevel } from "../store/cluster-level.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { TopicHub } from "../topics/topic-hub.ts";
 import { ClusterViews, type ViewOptions } from "./agent-view.ts";
@@ -144,12 +145,7 @@ export class LeaderLoop {
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
     if (node === undefined) throw removed(nodeId);
-    // This manager may have begun to lead after the control port has admitted the call.
-    if (wire.skepVersion && isTooOld(wire.skepVersion)) {
-      const version = parseVersion(wire.skepVersion);
-      this.awaitUpgrade(node, version);
-      throw new ClusterError("FAILED_PRECONDITION", tooOldText(hostnameOf(node), version));
-    }
+    if (wire.skepVersion) this.#checkVersion(node, parseVersion(wire.skepVersion));
     const earlier = this.#sessions.get(nodeId);
     // First, so that a refused node loses its old session too.
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
@@ -171,6 +167,17 @@ export class LeaderLoop {
     logger.debug({ node: nodeId, session: session.id, peer: stream.peer }, "agent connected");
     for (const listener of this.#listeners) listener(nodeId, true);
     return session;
+  }
+
+  #checkVersion(node: Node, version: string): void {
+    const name = hostnameOf(node);
+    // This manager may have begun to lead after the control port has admitted the call.
+    const refusal = isTooOld(version)
+      ? new ClusterError("FAILED_PRECONDITION", tooOldText(name, version))
+      : this.#options.store.view((tx) => belowLevel(tx, name, version));
+    if (refusal === undefined) return;
+    this.awaitUpgrade(node, version);
+    throw refusal;
   }
 
   /** A node that is too old gets no session. Its containers run on, so its tasks stay too. */

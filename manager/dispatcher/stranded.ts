@@ -4,7 +4,7 @@
  * says nothing about their containers, so their tasks are not replaced.
  */
 
-import { BASE_LEVEL, releasesWith } from "../../shared/domain/feature-level.ts";
+import { FEATURE_LEVEL, releasesWith } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { bareHost } from "../../shared/util/host-port.ts";
@@ -66,7 +66,7 @@ export function waitForUpgrade(
   now: Instant,
   waitMs: number,
 ): NodeUpdate | undefined {
-  const message = `it runs Skep ${skepVersion}, which is too old: upgrade it to ${releasesWith(BASE_LEVEL)}`;
+  const message = `it runs Skep ${skepVersion}, which is too old: upgrade it to ${releasesWith(FEATURE_LEVEL)}`;
   const isDown = status.state === "down";
   const isAwaited = status.state === "disconnected" && awaitedUntilMs > now + waitMs / 2;
   if (

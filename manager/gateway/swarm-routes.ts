@@ -16,7 +16,8 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import { levelWarnings } from "../store/managers-level.ts";
+import { describeRise } from "../store/cluster-level.ts";
+import { LEVEL_TRIAL } from "../store/level-loop.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { policyWarnings } from "../volumes/warnings.ts";
@@ -101,15 +102,16 @@ const swarmInfo: HandlerOf<"GET /skep/v1/swarm-info"> = (request, ports) =>
     for (const node of tx.all("node")) if (node.spec.Role === "manager") managers++;
     const warnings = [
       ...managerWarning(managers),
-      ...levelWarnings(tx),
       ...policyWarnings(tx),
       ...taskLimitWarnings(tx, ports),
     ];
+    const rise = describeRise(tx, ports.views?.read(LEVEL_TRIAL)?.remainingMs());
     return json({
       Nodes: tx.count("node"),
       Managers: managers,
       Cluster: renderClusterInfo(cluster, ports.issuerOf(signerOf(cluster))),
       FeatureLevel: Math.max(BASE_LEVEL, tx.level),
+      ...(rise !== undefined && { FeatureLevelRise: rise }),
       Warnings: warnings.length > 0 ? warnings : null,
     });
   });

@@ -24,7 +24,7 @@ import { createGateway } from "../gateway/gateway-server.ts";
 import { createRouter, type Router } from "../gateway/router.ts";
 import { serveWrites } from "../gateway/write-channel-server.ts";
 import { serveJoin } from "../raft/peers/adapters/join-server.ts";
-import { checkMayManage } from "../store/managers-level.ts";
+import { checkNodeLevel } from "../store/cluster-level.ts";
 import { createStreamGateway } from "../task-streams/stream-gateway-server.ts";
 import type { ControlPort } from "./control-port-server.ts";
 import type { FirstStart } from "./first-start-loop.ts";
@@ -97,7 +97,7 @@ function createGrpcServer(
   serveAttachments(server, common);
   common.memory.start(server, signal);
   serveJoin(server, consensus, (version) =>
-    store.view((tx) => checkMayManage(tx, "this node", version)),
+    store.view((tx) => checkNodeLevel(tx, "this node", version)),
   );
   services.succession.register(server);
   serveConsistency(server, services.consistency);

@@ -47,11 +47,13 @@ import { VOLUMES } from "../features/volumes/feature.ts";
 import { noNodeWarnings } from "../orchestrator/global.ts";
 import { ORCHESTRATOR_LABELS } from "../orchestrator/labels.ts";
 import { PROTECTIONS } from "../protections/feature.ts";
+import { startLevelLoop } from "../store/level-loop.ts";
 
-/** The labels that the orchestrator and the nodes' networks read. */
+/** The labels that the orchestrator and the nodes' networks read, and the level's rise. */
 const CORE: ManagerFeature = {
   labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS],
   check: (tx, spec, stored) => noNodeWarnings(tx.all("node"), spec, stored?.spec),
+  standingDuty: startLevelLoop,
 };
 
 /** Checks run, and warnings appear, in this order. */

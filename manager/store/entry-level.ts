@@ -1,5 +1,5 @@
 /**
- * Marks the entry that raises the level in use: a zero byte and the level precede its StoreBatch.
+ * Marks the entry that raises the cluster's level: a zero byte and the level precede its StoreBatch.
  *
  * No protobuf message begins with a zero byte, so even a release that knows no levels refuses this
  * entry, and gets no later one. It would drop a new field and go on with another state.

@@ -51,24 +51,19 @@ export function featuresByTable(labels: readonly Label[]): FeaturesByTable {
 }
 
 /**
- * Finds the feature of the highest level that `after` uses anew. A value that the object had
+ * Finds a feature above `level` that `after` begins to use. A value that the object had
  * before does not count: an earlier release may have stored it without a meaning, and the object
  * must stay changeable.
- * @param above only features of a higher level count
  */
 export function newFeature(
   features: readonly Feature[],
   before: unknown,
   after: unknown,
-  above: number,
+  level: number,
 ): Feature | undefined {
-  let found: Feature | undefined;
-  for (const feature of features) {
-    if (feature.level <= (found?.level ?? above)) continue;
-    const present = valuesOf(after, feature);
-    if (present.length === 0) continue;
-    const values = present.filter((one) => feature.accepts?.(String(one)) ?? true);
-    if (values.length > 0 && !isSame(values, valuesOf(before, feature))) found = feature;
-  }
-  return found;
+  return features.find((feature) => {
+    if (feature.level <= level) return false;
+    const values = valuesOf(after, feature).filter((one) => feature.accepts?.(String(one)) ?? true);
+    return values.length > 0 && !isSame(values, valuesOf(before, feature));
+  });
 }

@@ -7,13 +7,13 @@
  */
 
 import { notFound } from "../../shared/domain/api/refusals.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import type { NodeId } from "../../shared/util/ids.ts";
 import { encodeUpdate } from "./actions.ts";
+import { aboveLevel } from "./cluster-level.ts";
 import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
-import { checkManagersKnow } from "./managers-level.ts";
 import { asStored } from "./migrated.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { storable } from "./previous-release.ts";
@@ -61,7 +61,6 @@ export class OverlayTx implements WriteTx {
   readonly #nextPendingVersion: () => number;
   readonly #layers: Readonly<Record<TableName, Layer>>;
   readonly #entry: EntryDraft;
-  readonly #leader: () => NodeId | undefined;
   readonly #features: FeaturesByTable;
   #undo: Undo[] = [];
   #level: number;
@@ -72,11 +71,9 @@ export class OverlayTx implements WriteTx {
     entry: EntryDraft,
     nowMs: number,
     nextPendingVersion: () => number,
-    leader: () => NodeId | undefined,
     features: FeaturesByTable,
   ) {
     this.#features = features;
-    this.#leader = leader;
     this.#level = base.level;
     this.#base = base;
     this.#entry = entry;
@@ -220,10 +217,11 @@ export class OverlayTx implements WriteTx {
     this.#write(table, id, null, -1);
   }
 
-  /**
-   * Raises the level in use to what the write needs, or throws if a manager is below that. Returns
-   * what the log gets.
-   */
+  raiseLevel(): void {
+    this.#level = FEATURE_LEVEL;
+  }
+
+  /** Throws if the write needs a higher level than the cluster has. Returns what the log gets. */
   #admit<T extends TableName>(
     table: T,
     before: Tables[T] | undefined,
@@ -231,10 +229,7 @@ export class OverlayTx implements WriteTx {
   ): Tables[T] {
     const stored = storable(table, after, this.#level);
     const feature = newFeature(this.#features[table], before, stored, this.#level);
-    if (feature !== undefined) {
-      checkManagersKnow(this, feature, this.#leader());
-      this.#level = feature.level;
-    }
+    if (feature !== undefined) throw aboveLevel(this, feature);
     return stored;
   }
 

@@ -4,7 +4,7 @@ import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import type { LogIndex, NodeId } from "../../shared/util/ids.ts";
+import type { LogIndex } from "../../shared/util/ids.ts";
 import type { CommittedEntry, Consensus, StateImage, StateMachine } from "../raft/consensus.ts";
 import { type AppliedEntry, applyBatch } from "./actions.ts";
 import { EntryDraft } from "./entry-draft.ts";
@@ -43,7 +43,7 @@ interface Job {
 
 export interface StoreOptions {
   readonly clock: Clock;
-  /** The store refuses a label of services that is above the level of a manager. */
+  /** The store refuses a label of services that is above the cluster's level. */
   readonly labels: readonly Label[];
   /** `elapsedMs`: from the proposal until it was applied. */
   readonly onCommit?: (elapsedMs: number) => void;
@@ -222,28 +222,27 @@ export class RaftStore implements Store, StateMachine {
       }
     }
     this.#queue.wrote(turn, at, entry.actions);
-    // Any write may use what the base level has, so the first one bars the releases below it.
-    await this.#propose(consensus, entry, Math.max(BASE_LEVEL, overlay.level), done);
+    await this.#propose(consensus, entry, overlay.level, done);
   }
 
   #overlay(entry: EntryDraft): OverlayTx {
     const nextVersion = (): number => --this.#pendingVersion;
-    const leader = (): NodeId | undefined => this.#consensus?.status().leader?.nodeId;
-    const now = this.#clock.now();
-    return new OverlayTx(this.#state, entry, now, nextVersion, leader, this.#features);
+    return new OverlayTx(this.#state, entry, this.#clock.now(), nextVersion, this.#features);
   }
 
   async #propose(
     consensus: Consensus,
     entry: EntryDraft,
-    level: number,
+    askedLevel: number,
     done: readonly { readonly job: Job; readonly result: unknown }[],
   ): Promise<void> {
     try {
-      if (entry.actions > 0) {
+      if (entry.actions > 0 || askedLevel > this.#state.level) {
         const start = this.#clock.now();
         this.#raftId ||= consensus.status().raftId;
         const bytes = entry.finish({ writtenMs: start, raftId: this.#raftId });
+        // Any write may use what the base level has, so the first one bars the releases below it.
+        const level = Math.max(BASE_LEVEL, askedLevel);
         const raises = level > this.#state.level;
         await consensus.propose(raises ? raisingEntry(level, bytes) : bytes);
         this.#onCommit?.(this.#clock.now() - start);

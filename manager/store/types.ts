@@ -129,8 +129,8 @@ export interface ReadTx {
   /** The last Raft entry in this view. */
   readonly index: number;
   /**
-   * The feature level in use: the highest of all that was ever stored. It never falls. It is below
-   * the base level only until a leader of this release has written.
+   * The cluster's feature level. It never falls. It is below the base level only until a leader of
+   * this release has written.
    */
   readonly level: number;
   get<T extends TableName>(table: T, id: IdOf<T>): Tables[T] | undefined;
@@ -150,7 +150,7 @@ export interface ReadTx {
 /** One state, to read in several turns of the event loop. It has no indexes. */
 export type FrozenTx = Pick<ReadTx, "get" | "all" | "level">;
 
-/** `create` and `update` throw FAILED_PRECONDITION for what a manager would not understand. */
+/** `create` and `update` throw FAILED_PRECONDITION for a feature above the cluster's level. */
 export interface WriteTx extends ReadTx {
   /** Throws ALREADY_EXISTS for a known id, and fills in the object's meta. */
   create<T extends TableName>(table: T, object: Tables[T]): void;
@@ -162,6 +162,8 @@ export interface WriteTx extends ReadTx {
    * version changes; a manager whose state differs gets the same object.
    */
   rewrite(table: TableName, id: string): void;
+  /** Gives the cluster this build's level. After that, no node of an older release takes part. */
+  raiseLevel(): void;
   /**
    * Runs `write`, undoes its changes, and returns its result. Throws what `write` throws, and also
    * if its changes would not fit into the entry.

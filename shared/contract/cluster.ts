@@ -49,6 +49,8 @@ export interface SwarmSummary {
   readonly Cluster: ClusterInfo;
   /** The level of features that the cluster may use. */
   readonly FeatureLevel: number;
+  /** Says when the level rises, or what holds it. Absent if this manager knows no higher level. */
+  readonly FeatureLevelRise?: string;
   readonly Warnings: readonly string[] | null;
 }
 

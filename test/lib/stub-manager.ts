@@ -95,6 +95,7 @@ async function begin(start: ManagerStart): Promise<void> {
   } else if (start.how.kind === "restart" && existsSync(saved)) {
     const { cluster, nodes } = JSON.parse(readFileSync(saved, "utf8"), reviver) as Saved;
     await store.update((tx) => {
+      tx.raiseLevel();
       tx.create("cluster", cluster);
       for (const node of nodes) tx.create("node", node);
     });

@@ -33,6 +33,7 @@ export class VirtualCluster {
   /** Stores the cluster and its first nodes. */
   async found(nodes: readonly Node[], fields: Partial<Cluster> = {}): Promise<void> {
     await this.store.update((tx) => {
+      tx.raiseLevel();
       tx.create("cluster", { ...clusterForTest(), ...fields });
       for (const node of nodes) tx.create("node", node);
     });

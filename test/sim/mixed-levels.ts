@@ -1,9 +1,11 @@
 /**
  * An operator who upgrades and downgrades managers in any order, and who keeps asking for features
- * of the new level. Nodes report their version late, so the leader often decides on an outdated one.
+ * of the new level. Nodes report their version late, and the level rises without its ten minutes, so
+ * the leader often decides on an outdated version.
  */
 
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
+import { nextTrial } from "../../manager/store/cluster-level.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
@@ -137,7 +139,11 @@ export class Upgrader {
       return;
     }
     const [feature, count] = [world.pick(FEATURES), ++this.#asked];
-    void this.#write(leader.process, (tx) => feature?.(tx, count)).then((outcome) => {
+    const write = (tx: WriteTx): void => {
+      if (nextTrial(tx, undefined, { term: 0, sinceMs: 0 }) !== undefined) tx.raiseLevel();
+      feature?.(tx, count);
+    };
+    void this.#write(leader.process, write).then((outcome) => {
       if (outcome !== "unknown") this.counts[outcome]++;
     });
   }

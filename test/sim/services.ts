@@ -36,6 +36,7 @@ export class Services {
   async prepare(): Promise<void> {
     const leader = this.#ports.managers.leader?.process;
     await leader?.store.update((tx) => {
+      tx.raiseLevel();
       tx.create("cluster", CLUSTER);
       for (const { name } of this.agents) {
         const resources = { nanoCpus: NODE_CPUS, memoryBytes: NODE_MEMORY };

@@ -79,6 +79,7 @@ const EXAMPLES = {
   "trusted-links": ["203.0.113.0/24,2001:db8::1", "on", "203.0.113.0/33", "all,203.0.113.1"],
   "network-ingress": ["open", "on"],
   "http-access-log": ["on", "ON"],
+  "feature-level": ["hold", "7"],
   autolock: ["on", "true"],
   "cert-expiry": ["48h", "59m", "90"],
   "dispatcher-heartbeat": ["10s", "0s", "soon"],

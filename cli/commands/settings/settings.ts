@@ -5,6 +5,7 @@ import {
   NAME_LABEL,
   NAME_RULE,
 } from "../../../shared/domain/cluster-name.ts";
+import { isLevelHeld, LEVEL_HOLD_LABEL } from "../../../shared/domain/level-hold.ts";
 import {
   INGRESS_ACCESS,
   INGRESS_LABEL,
@@ -186,6 +187,13 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
       const body = { Enabled: value === "on" };
       return api().call("/skep/v1/http/access-log", { method: "POST", body });
     },
+  },
+  "feature-level": {
+    about: "Whether the feature level rises after an upgrade, or is held so that nodes can go back",
+    values: ["auto", "hold"],
+    read: fromSpec((spec) => (isLevelHeld(spec) ? "hold" : "auto")),
+    write: (context, value) =>
+      changeSpec(context, withLabel(LEVEL_HOLD_LABEL, value === "hold" ? value : undefined)),
   },
   autolock: {
     about: "Whether a manager needs the unlock key after a restart",

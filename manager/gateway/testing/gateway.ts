@@ -156,6 +156,7 @@ export async function gatewayForTest(
     now,
   };
   await store.update((tx) => {
+    tx.raiseLevel();
     tx.create("cluster", clusterForTest());
     tx.create(
       "node",

@@ -176,6 +176,7 @@ export interface SwarmInfo {
   readonly Nodes?: number;
   readonly Managers?: number;
   readonly FeatureLevel?: number;
+  readonly FeatureLevelRise?: string;
   readonly RemoteManagers?: readonly { readonly NodeID: string; readonly Addr: string }[] | null;
   readonly Cluster?: { readonly ID: string } | null;
 }

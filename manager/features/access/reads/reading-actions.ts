@@ -82,6 +82,7 @@ function readOnly(tx: ReadTx): WriteTx {
     count: (table) => tx.count(table),
     hides: (table, key) => tx.hides(table, key),
     changes: () => [],
+    raiseLevel: refuse,
     ...{ create: refuse, update: refuse, remove: refuse, rewrite: refuse, rehearse: refuse },
   };
 }

@@ -217,5 +217,6 @@ function guarded(
     },
     rewrite: (table, id) =>
       guard ? deny("only an admin repairs the state") : tx.rewrite(table, id),
+    raiseLevel: () => deny("no request raises the feature level"),
   };
 }
