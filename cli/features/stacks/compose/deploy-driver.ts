@@ -240,6 +240,7 @@ async function buildAndDeploy(
     ...(at && left > 0 && { ReadAfter: at.Index }),
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
     ...request,
+    ChecksVariables: true,
     RegistryAuth: logins,
     GuardedTags: guardedTags,
     ...keptImages(project, images, lastImages),
@@ -308,6 +309,7 @@ async function check(
     Spec,
     ...request,
     Check: true,
+    ChecksVariables: true,
   });
   const lost = withoutRefusedLabels(project, Spec, Refusals);
   if (lost.remarks.length === 0) {
