@@ -52,7 +52,73 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     expect(await page.getByLabel("Image").inputValue()).toBe("redis:9");
   });
 
-  test("shows what a guarded change would do, and makes it only once that is confirmed", async () => {
+  const finding = (ID: string, Harm: string, more = {}) => ({
+    ID,
+    Rule: "split-data",
+    Verdict: "asks",
+    Kind: "service",
+    Name: "mail_queue",
+    Harm,
+    WayAhead: "Add the label `skep.volume=anywhere`",
+    ...more,
+  });
+  const refusal = (findings: readonly object[], kind = "guarded") => ({
+    status: 400,
+    json: { message: "--accept split-data", reason: { kind, doubts: ["--accept"], findings } },
+  });
+  /** Answers the updates in this order, and returns their queries' `guard` and `accept`. */
+  const scaleWith = async (...answers: readonly object[]): Promise<readonly string[]> => {
+    const sent: string[] = [];
+    await page.route(
+      /\/update\?/,
+      (route) => {
+        const query = new URL(route.request().url()).searchParams;
+        return route.fulfill(
+          answers[sent.push(`${query.get("guard")} ${query.get("accept")}`) - 1],
+        );
+      },
+      { times: answers.length },
+    );
+    await press("Scale");
+    await page.getByRole("spinbutton", { name: "Replicas" }).fill("8");
+    await press("Scale to 8");
+    return sent;
+  };
+  const alerts = () => page.getByRole("dialog").getByRole("alert").allInnerTexts();
+
+  test("a yes names the findings that were shown, and one that has appeared since is asked", async () => {
+    const [split, second] = [finding("a1", "queue is split"), finding("b2", "spool is split")];
+    const kept = finding("c3", "port 25 keeps its address", { Verdict: "alters", WayAhead: "" });
+    const sent = await scaleWith(
+      refusal([kept, split]),
+      refusal([{ ...split, IsAccepted: true }, second, kept]),
+      { json: { Warnings: [split.Harm, second.Harm, kept.Harm, "m2 did not answer"] } },
+    );
+    const ahead = "Add the label skep.volume=anywhere";
+    await expect.poll(alerts).toEqual([`queue is split. ${ahead}`, kept.Harm]);
+    await press("Scale to 8 anyway");
+    await expect
+      .poll(alerts)
+      .toEqual([
+        expect.stringMatching(/^New since you confirmed\s+spool is split/),
+        `queue is split. ${ahead}`,
+        kept.Harm,
+      ]);
+    expect(await seriousProblems(page)).toEqual([]);
+    await press("Scale to 8 anyway");
+    await expect.poll(alerts).toEqual(["m2 did not answer"]);
+    expect(sent).toEqual(["refuse null", "refuse a1", "refuse a1,b2"]);
+  });
+
+  test("shows all findings of a change that no yes passes, and keeps the fields", async () => {
+    const second = finding("b2", "8 tasks write spool", { Verdict: "refuses", WayAhead: "" });
+    await scaleWith(refusal([second, finding("a1", "queue is split")], "refused"));
+    await expect.poll(alerts).toEqual([second.Harm, expect.stringMatching(/^queue is split/)]);
+    expect(await page.getByRole("dialog").innerText()).not.toMatch(/anyway|--accept/);
+    expect(await page.getByRole("spinbutton", { name: "Replicas" }).inputValue()).toBe("8");
+  });
+
+  test("shows the doubts of a 0.7.0 manager, and accepts all once they are confirmed", async () => {
     const doubts = ["mail_queue: several tasks split the data"];
     const json = { message: "nothing was changed", reason: { kind: "guarded", doubts } };
     await page.route(/guard=refuse$/, (route) => route.fulfill({ status: 400, json }), {

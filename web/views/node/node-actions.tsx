@@ -52,7 +52,7 @@ function AvailabilityForm({ node, wanted, close }: FormProps): JSX.Element {
       title={`${LABELS[wanted]} ${name}`}
       explanation={wanted === "drain" ? explainDrain(node) : ACTIVATE}
       submit={LABELS[wanted]}
-      run={async (guard) => (await api("POST", `${path}&guard=${guard}`, { body }))?.Warnings}
+      run={async (consent) => (await api("POST", `${path}&${consent}`, { body }))?.Warnings}
       findConflict={findConflict}
       close={close}
     />

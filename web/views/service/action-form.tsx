@@ -2,26 +2,25 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
-import type { Guard } from "../../../shared/domain/api/guard.ts";
+import { blocks, consentTo } from "../../../shared/domain/api/findings.ts";
 import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
-import { isBecause } from "../../../shared/util/error-reason.ts";
+import type { ErrorReason, Finding } from "../../../shared/util/error-reason.ts";
 import { ApiError } from "../../api-client.ts";
+import { Badge } from "../../parts/badge.tsx";
 import { Sentences } from "../../parts/command.tsx";
 import { reasonOf } from "../answer-client.ts";
 import { Ago } from "../lists.tsx";
 import { changeWords } from "./change-words.ts";
 import type { Conflict } from "./seen-client.ts";
+import type { ConsentQuery } from "./service-client.ts";
 
 interface ActionFormProps {
   readonly title: string;
   readonly explanation: string;
   readonly submit: string;
   readonly disabled?: boolean;
-  /**
-   * May resolve with a list of warnings, which keep the form open until they are read.
-   * It gets `accept` once the user has confirmed what the leader doubts.
-   */
-  readonly run: (guard: Guard) => Promise<unknown>;
+  /** May resolve with a list of warnings, which keep the form open until they are read. */
+  readonly run: (consent: ConsentQuery) => Promise<unknown>;
   /** Is called if the leader refuses `run` because somebody else was first. */
   readonly findConflict?: () => Promise<Conflict>;
   readonly close: () => void;
@@ -33,33 +32,47 @@ interface ActionFormProps {
 
 export type FormFrame = Pick<ActionFormProps, "findConflict" | "close">;
 
+/** What the leader wants confirmed. */
+interface Question {
+  readonly texts: readonly string[];
+  readonly findings: readonly Finding[];
+  readonly yes: ConsentQuery;
+  /** True if the leader asks although the request had a yes. */
+  readonly isAgain: boolean;
+}
+
 const OVERTAKEN = "Another change was made while this dialog was open.";
 
 export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, progress, children } = props;
   const problem = useSignal("");
   const warnings = useSignal<readonly string[]>([]);
-  const doubts = useSignal<readonly string[]>([]);
+  const refusals = useSignal<readonly Finding[]>([]);
+  const question = useSignal<Question | undefined>(undefined);
   const conflict = useSignal<Conflict | undefined>(undefined);
   const isBusy = useSignal(false);
   const id = useId();
-  const explain = async (error: unknown): Promise<void> => {
-    if (error instanceof ApiError && error.reason?.kind === "guarded")
-      doubts.value = error.reason.doubts;
-    else if (isBecause(error, "out-of-sequence") && props.findConflict !== undefined)
+  const explain = async (error: unknown, isAgain: boolean): Promise<void> => {
+    const reason = error instanceof ApiError ? error.reason : undefined;
+    if (reason?.kind === "guarded") question.value = { ...questionOf(reason), isAgain };
+    else if (reason?.findings?.some(({ Verdict }) => Verdict === "refuses"))
+      refusals.value = reason.findings;
+    else if (reason?.kind === "out-of-sequence" && props.findConflict !== undefined)
       conflict.value = await props.findConflict();
     else throw error;
   };
-  const send = async (guard: Guard): Promise<void> => {
+  const send = async (confirmed?: Question): Promise<void> => {
     isBusy.value = true;
     problem.value = "";
-    doubts.value = [];
+    refusals.value = [];
+    question.value = undefined;
     try {
-      const result = await run(guard);
-      if (Array.isArray(result) && result.length > 0) warnings.value = result;
-      else close();
+      const result = await run(confirmed?.yes ?? "guard=refuse");
+      const isNews = (text: string) => !confirmed?.findings.some(({ Harm }) => text.includes(Harm));
+      warnings.value = Array.isArray(result) ? result.filter(isNews) : [];
+      if (warnings.value.length === 0) close();
     } catch (error) {
-      await explain(error).catch((unexplained: unknown) => {
+      await explain(error, confirmed !== undefined).catch((unexplained: unknown) => {
         problem.value = reasonOf(unexplained);
       });
     }
@@ -70,10 +83,15 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       <Remarks title={`${title}: accepted with warnings`} texts={warnings.value} close={close} />
     );
   // The fields are hidden meanwhile, so the user confirms the values that the leader has judged.
-  if (doubts.value.length > 0)
+  if (question.value !== undefined)
     return (
-      <Remarks title={`${title}: nothing was changed`} texts={doubts.value} close={close}>
-        <button type="button" class="danger" onClick={() => void send("accept")}>
+      <Remarks
+        title={`${title}: nothing was changed`}
+        texts={question.value.texts}
+        more={<Findings {...question.value} />}
+        close={close}
+      >
+        <button type="button" class="danger" onClick={() => void send(question.value)}>
           {submit} anyway
         </button>
       </Remarks>
@@ -103,13 +121,14 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       aria-labelledby={id}
       onSubmit={(event) => {
         event.preventDefault();
-        void send("refuse");
+        void send();
       }}
     >
       <h2 id={id}>{title}</h2>
       {children}
       <p class="muted">{explanation}</p>
       {isBusy.value && progress}
+      <Findings findings={refusals.value} isAgain={false} />
       {problem.value !== "" && (
         <p class="problem" role="alert">
           <Sentences text={problem.value} />
@@ -125,6 +144,22 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       </div>
     </form>
   );
+}
+
+function questionOf({ findings, doubts }: ErrorReason & { kind: "guarded" }) {
+  // For 0.7.0: its doubts have no ids, so a yes can only accept all.
+  if (findings === undefined) return { texts: doubts, findings: [], yes: "guard=accept" } as const;
+  return { texts: [], findings, yes: `guard=refuse&accept=${consentTo(findings).accept}` } as const;
+}
+
+/** Lists first what blocks the change. After a yes, that is what has appeared since the question. */
+function Findings({ findings, isAgain }: Omit<Question, "texts" | "yes">): JSX.Element[] {
+  return [...findings.filter(blocks), ...findings.filter((one) => !blocks(one))].map((one) => (
+    <p key={one.ID} class="note" data-tone={blocks(one) ? "critical" : "warning"} role="alert">
+      {isAgain && blocks(one) && <Badge tone="critical">New since you confirmed</Badge>}{" "}
+      <Sentences text={[one.Harm, one.WayAhead].filter(Boolean).join(". ")} />
+    </p>
+  ));
 }
 
 interface RemarksProps extends Pick<ActionFormProps, "title" | "close" | "children"> {

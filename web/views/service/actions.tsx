@@ -73,10 +73,10 @@ function Scale({ service, seen, frame }: ServiceFormProps): JSX.Element {
       explanation={pins ? `${change} The count ignores the load until it is unpinned.` : scaling}
       submit={`${pins ? "Pin at" : "Scale to"} ${wanted ?? "…"}`}
       disabled={wanted === undefined || (!pins && wanted === replicas)}
-      run={(guard) =>
+      run={(consent) =>
         pins
-          ? actOn(seen, guard, "pin", { Replicas })
-          : replaceSpec(seen, guard, withReplicas(seen.spec, Replicas))
+          ? actOn(seen, consent, "pin", { Replicas })
+          : replaceSpec(seen, consent, withReplicas(seen.spec, Replicas))
       }
     >
       <label>
@@ -100,7 +100,7 @@ function Unpin({ service, seen, frame }: ServiceFormProps): JSX.Element {
       title={`Unpin ${service.name}`}
       explanation="The count moves into its range at once, and follows the load again."
       submit="Follow the load"
-      run={(guard) => actOn(seen, guard, "unpin")}
+      run={(consent) => actOn(seen, consent, "unpin")}
     />
   );
 }
@@ -119,7 +119,7 @@ function RollBack({ service, seen, frame, replacement }: ServiceFormProps): JSX.
       title={`Roll ${service.name} back`}
       explanation={`${replacement} The number of replicas stays.`}
       submit={`Roll back to version ${to}`}
-      run={(guard) => actOn(seen, guard, "rollback", { To: to })}
+      run={(consent) => actOn(seen, consent, "rollback", { To: to })}
     >
       <label>
         To
@@ -147,7 +147,7 @@ function Restart({ service, seen, frame, replacement }: ServiceFormProps): JSX.E
       title={`Restart ${service.name}`}
       explanation={replacement}
       submit="Restart"
-      run={(guard) => actOn(seen, guard, "restart")}
+      run={(consent) => actOn(seen, consent, "restart")}
     />
   );
 }
@@ -159,7 +159,7 @@ export function Run({ service, seen, frame }: ServiceFormProps): JSX.Element {
       title={`Run ${service.name} now`}
       explanation="Starts one run now. The schedule stays as it is."
       submit="Run now"
-      run={(guard) => actOn(seen, guard, "run")}
+      run={(consent) => actOn(seen, consent, "run")}
     />
   );
 }
@@ -179,7 +179,7 @@ function PauseSchedule({ service, seen, frame }: ServiceFormProps): JSX.Element 
           : `Starts no runs until the schedule is resumed.${soon}`
       }
       submit={value.Paused ? "Resume" : "Pause"}
-      run={(guard) => actOn(seen, guard, value.Paused ? "resume-schedule" : "pause-schedule")}
+      run={(consent) => actOn(seen, consent, value.Paused ? "resume-schedule" : "pause-schedule")}
     />
   );
 }

@@ -2,7 +2,6 @@
 
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
-import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type { ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { Setting } from "../../../shared/domain/api/settings-report.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -11,6 +10,9 @@ import { api } from "../../api-client.ts";
 
 /** The time limit for an update to a new image. The API answers once most managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;
+
+/** The part of a request's query that names what the user has confirmed. */
+export type ConsentQuery = `guard=${string}`;
 
 export interface SeenService {
   readonly id: string;
@@ -37,10 +39,10 @@ export async function readService(id: string): Promise<SeenService> {
 /** Returns the API's warnings. */
 export async function replaceSpec(
   { id, index, spec }: SeenService,
-  guard: Guard,
+  consent: ConsentQuery,
   body: ServiceSpec,
 ): Promise<readonly string[]> {
-  const path = `/services/${id}/update?version=${index}&guard=${guard}` as const;
+  const path = `/services/${id}/update?version=${index}&${consent}` as const;
   const answer = await (imageOf(body) === imageOf(spec)
     ? api("POST", path, { body })
     : api("POST", `${path}&${RESOLVE_IMAGE}=always`, { body, waitMs: NEW_IMAGE_MS }));
@@ -53,10 +55,10 @@ export async function replaceSpec(
  */
 export async function actOn(
   { id, version }: SeenService,
-  guard: Guard,
+  consent: ConsentQuery,
   action: string,
   body: BodyOf<"POST /skep/v1/services/:id/:action"> = {},
 ): Promise<readonly string[]> {
-  const path = `/skep/v1/services/${id}/${action}?warnings=1&guard=${guard}` as const;
+  const path = `/skep/v1/services/${id}/${action}?warnings=1&${consent}` as const;
   return (await api("POST", path, { body: { ...body, Seen: version } }))?.Warnings ?? [];
 }

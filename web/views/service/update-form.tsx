@@ -45,7 +45,7 @@ export function Update({ seen, frame, replacement }: ServiceFormProps): JSX.Elem
       }
       submit="Update"
       disabled={isSame(next, spec) || badName !== undefined || typed?.text.trim() === ""}
-      run={(guard) => replaceSpec(seen, guard, next)}
+      run={(consent) => replaceSpec(seen, consent, next)}
       progress={image !== undefined && <NewImageProgress image={image} />}
     >
       <label>

@@ -60,7 +60,7 @@ function formOf(decision: UpdateDecision): (props: ServiceFormProps) => JSX.Elem
       title={`${label} the update to version ${seen.version}`}
       explanation={explanation}
       submit={label}
-      run={(guard) => actOn(seen, guard, `${decision}-update`)}
+      run={(consent) => actOn(seen, consent, `${decision}-update`)}
     />
   );
 }

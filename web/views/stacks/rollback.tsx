@@ -1,7 +1,6 @@
 /** The form that rolls a stack back. It first has the leader say what the rollback would change. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   StackRemark,
   StackRollback,
@@ -14,6 +13,7 @@ import { Sentences } from "../../parts/command.tsx";
 import { useAnswer } from "../answer-client.ts";
 import { ActionForm, NewVersions } from "../service/action-form.tsx";
 import type { Conflict } from "../service/seen-client.ts";
+import type { ConsentQuery } from "../service/service-client.ts";
 import { Difference } from "./difference.tsx";
 
 interface RollBackProps {
@@ -33,16 +33,16 @@ export function RollBack({ stack, path, versions: first, close }: RollBackProps)
   const [versions, setVersions] = useState(first);
   // Until the user chooses, the leader does: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
-  // With `accept`, the check lists the doubts as warnings. The form asks about them when it is sent.
+  // With `accept`, the check lists what asks as warnings. The form asks about them when it is sent.
   const asked =
     `${path}/rollback?guard=accept${chosen === undefined ? "" : (`&to=${chosen}` as const)}` as const;
   const { value: check, problem } = useAnswer(asked, versions);
   const to = chosen ?? check?.To;
   const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
   const plan = check && Refusals.length === 0 ? planOf(check) : "";
-  const run = async (guard: Guard): Promise<readonly string[]> => {
+  const run = async (consent: ConsentQuery): Promise<readonly string[]> => {
     const body = { To: to, Basis: check?.Basis };
-    const done = await api("POST", `${path}/rollback?guard=${guard}`, { body });
+    const done = await api("POST", `${path}/rollback?${consent}`, { body });
     return done.Warnings.map(remarkText).filter((text) => !Warnings.map(remarkText).includes(text));
   };
   const findConflict = async (): Promise<Conflict> => {

@@ -1,7 +1,6 @@
 /** Lists the variables that the cluster keeps for a stack, and lets an operator change them. */
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
-import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   VariableReport,
   VariablesChange,
@@ -19,6 +18,7 @@ import { None, Unanswered } from "../lists.tsx";
 import { ActionButton } from "../service/action-button.tsx";
 import { ActionForm } from "../service/action-form.tsx";
 import { useSeen } from "../service/seen-client.ts";
+import type { ConsentQuery } from "../service/service-client.ts";
 import { withinStack } from "./stack-words.ts";
 
 interface VariablesProps {
@@ -156,11 +156,11 @@ function useChange({ path, shown, onChange }: Target) {
     async (isFirst) => (isFirst ? shown : api("GET", `${path}/variables/values`)),
     (before, now) => <p>Changed: {changedNames(before, now).join(", ") || <None />}</p>,
   );
-  const send = async (change: VariablesChange, guard: Guard): Promise<readonly string[]> => {
+  const send = async (change: VariablesChange, consent: ConsentQuery) => {
     const body = { ...change, Revision: seen.Revision };
-    const { Waits, Warnings } = await api("POST", `${path}/variables?guard=${guard}`, {
-      body,
-    }).finally(onChange);
+    const { Waits, Warnings } = await api("POST", `${path}/variables?${consent}`, { body }).finally(
+      onChange,
+    );
     const waits = Waits && `The change waits for the next deploy, because ${Waits}.`;
     return [
       ...(waits ? [waits] : []),
@@ -194,7 +194,7 @@ function RemoveForm({ name, target, close }: FormProps & { readonly name: string
       title={`Remove ${name}`}
       explanation={EFFECT}
       submit="Remove"
-      run={(guard) => send({ Remove: [name] }, guard)}
+      run={(consent) => send({ Remove: [name] }, consent)}
       findConflict={findConflict}
       close={close}
     />
@@ -220,7 +220,7 @@ function SetForm({ name, given = "", target, close }: SetFormProps): JSX.Element
       explanation={exists ? `${Name} exists already. Change it in its row.` : EFFECT}
       submit="Save"
       disabled={exists || (name === undefined ? Name === "" : typed === undefined)}
-      run={(guard) => send({ Set: [{ Name, Value: typed ?? "" }] }, guard)}
+      run={(consent) => send({ Set: [{ Name, Value: typed ?? "" }] }, consent)}
       findConflict={findConflict}
       close={close}
     >
