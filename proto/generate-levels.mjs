@@ -4,8 +4,8 @@ import { propertyOf, tagsOf } from "./generate-objects.mjs";
 function levelOf(field) {
   const { level } = tagsOf(field);
   if (level === undefined) return undefined;
-  if (/^([7-9]|[1-9]\d+)$/.test(level)) return Number(level);
-  throw new Error(`${field.fullName}: @level(${level}): expected a level of at least 7`);
+  if (/^([89]|[1-9]\d+)$/.test(level)) return Number(level);
+  throw new Error(`${field.fullName}: @level(${level}): expected a level of at least 8`);
 }
 
 /** @param above the properties that lead from the stored object to this message */

@@ -45,7 +45,7 @@ test("a command that has ended leaves no connection to a client that still types
   await expect.poll(() => proxy.connections).toBe(0);
 });
 
-test("a newer client reaches a node that speaks only API 1.51", async () => {
+test("asks the task's node at the client's version of the API", async () => {
   let asked = "";
   proxy = await proxyForTest({
     onTaskStream: (_request, socket) => {
@@ -58,6 +58,6 @@ test("a newer client reaches a node that speaks only API 1.51", async () => {
   });
   proxy.status = MANAGER;
   const { body } = await ask(proxy.socket, "GET", "/v1.55/containers/web.1/stats");
-  expect(asked).toMatch(/^GET \/v1\.51\/containers\/t\/stats /);
-  expect(body).toContain('{"os_type":"linux","pids":1}');
+  expect(asked).toMatch(/^GET \/v1\.55\/containers\/t\/stats /);
+  expect(body).toContain('{"pids":1}');
 });

@@ -161,8 +161,3 @@ export function verdictsOf(
     return verdictOf(facts, replicasOf(facts, versionedFacts(own), nodeOf), nodeOf, []);
   });
 }
-
-export function managersLevel(nodes: readonly ApiNode[]): number {
-  const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
-  return Math.min(...managers.map(({ FeatureLevel = 0 }) => FeatureLevel));
-}

@@ -8,7 +8,6 @@ import { isTooOld, tooOldText } from "../../shared/domain/live-peers.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { CliContext } from "../context/context.ts";
-import { managersLevel } from "./api-verdict.ts";
 
 /** One text for each node that is too old. A node that has never been ready has no version yet. */
 export function tooOldAmong(nodes: readonly ApiNode[]): readonly string[] {
@@ -29,15 +28,4 @@ export function refuseTooOld(nodes: readonly ApiNode[]): void {
 
 export async function requirePeers({ api, signal }: CliContext): Promise<void> {
   refuseTooOld(await api().call("/nodes", { signal }));
-}
-
-/** Throws unless all managers have the feature level that `subject` needs. */
-export async function requireLevel(
-  { api, signal }: CliContext,
-  level: number,
-  subject: string,
-): Promise<void> {
-  if (managersLevel(await api().call("/nodes", { signal })) >= level) return;
-  const message = `${subject} needs Skep 0.${level}.0 on all managers. Upgrade them first`;
-  throw new CliError(EXIT.failed, message);
 }

@@ -9,7 +9,6 @@ import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { PROTECTION_LABELS } from "../../shared/domain/specs/protections.ts";
 import { withLabels } from "../../shared/domain/specs/spec-labels.ts";
 import { withNotedScratch } from "../../shared/domain/volumes/plain-folders.ts";
-import { managersLevel } from "../api/api-verdict.ts";
 import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -184,11 +183,7 @@ function registerUpdate(service: Command, context: CliContext): void {
       warnOfDecimalModes(context, flags);
       return update(context, name, options, async (spec) => {
         const present = await withNetworkNames(context, spec, flags);
-        const changed = await withEndedProtections(
-          context,
-          changedServiceSpec(present, flags),
-          present,
-        );
+        const changed = withEndedProtections(changedServiceSpec(present, flags), present);
         return withFileIds(context, withNotedScratch(changed, present));
       });
     },
@@ -196,16 +191,11 @@ function registerUpdate(service: Command, context: CliContext): void {
 }
 
 /** `--label-rm` names the protection, so the leader hears that it ends on purpose. */
-async function withEndedProtections(
-  { api, signal }: CliContext,
-  spec: ServiceSpec,
-  present: ServiceSpec,
-): Promise<ServiceSpec> {
+function withEndedProtections(spec: ServiceSpec, present: ServiceSpec): ServiceSpec {
   const ended = PROTECTION_LABELS.map(({ name }) => name).filter(
     (name) => present.Labels?.[name] !== undefined && spec.Labels?.[name] === undefined,
   );
-  // For 0.6.0: it refuses the value, and needs none.
-  if (ended.length === 0 || managersLevel(await api().call("/nodes", { signal })) < 7) return spec;
+  if (ended.length === 0) return spec;
   return withLabels(spec, Object.fromEntries(ended.map((name) => [name, OFF])));
 }
 

@@ -20,7 +20,7 @@ test.each([
   expect(errorOf(refusalIn(message, status)).exitCode).toBe(code);
 });
 
-/** A skepd that has only `/nodes`. Like a manager before 0.6.0, it names its version only in pings. */
+/** A skepd that has only `/nodes`. Like the oldest managers, it names its version only in pings. */
 async function clientOf(version: string) {
   const server = createServer(({ url }, response) => {
     const Server = url === "/_ping" ? `Skep/${version} (linux)` : "Skep (linux)";
@@ -45,7 +45,7 @@ test("tells once of a skepd that is too old, and does not take its missing route
   });
 });
 
-test.each(["0.5.0", "0.6.0"])(
+test.each(["0.6.0", "0.7.0"])(
   "lets a command do without a route that %s lacks",
   async (version) => {
     const { client } = await clientOf(version);
@@ -55,7 +55,7 @@ test.each(["0.5.0", "0.6.0"])(
 );
 
 test("says nothing of a skepd of the previous release", async () => {
-  const { client, told } = await clientOf("0.6.0");
+  const { client, told } = await clientOf("0.7.0");
   await expect(client.call("/other")).rejects.toMatchObject({ exitCode: EXIT.notFound });
   expect(told).toEqual([]);
 });

@@ -10,7 +10,7 @@ export function convertProject(project, { cluster = {}, ...others } = {}) {
     folder: "/srv/shop",
     files: new Map(),
     variables: new Map(),
-    cluster: { level: 3, nodes: [GPU_NODE, GPU_NODE], running: [], ...cluster },
+    cluster: { nodes: [GPU_NODE, GPU_NODE], running: [], ...cluster },
     startTimeoutMs: undefined,
     ...others,
   });

@@ -1,7 +1,6 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
-import { withOrigin } from "../../shared/domain/migration/previous-release.ts";
 import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
@@ -86,7 +85,7 @@ async function wasUndone(context: CliContext, service: ApiService, wait: Wait): 
   const since = wait.before?.UpdatedAt;
   if (wait.goesBack || since === undefined || filesOf(service.Spec).length === 0) return false;
   const asked = context.api().call(`/skep/v1/services/${service.ID}/history`);
-  const history = (await asked.catch(withoutRoute))?.map(withOrigin) ?? [];
+  const history = (await asked.catch(withoutRoute)) ?? [];
   // The newest version is first.
   const origins = history.map(({ Origin }) => Origin);
   const lastRollout = origins.findIndex((one) => one === "new-files" || one === "undeployed");

@@ -232,7 +232,7 @@ describe("a comparison", () => {
   test("does not ask a manager of an older level, and compares the others", async () => {
     await write((tx) => {
       const { meta } = tx.get("node", m1.nodeId) as Node;
-      tx.update("node", { ...manager("m1", "0.6.0"), meta });
+      tx.update("node", { ...manager("m1", "0.7.0"), meta });
     });
     await m1.alter(dropFields);
     m1.onQuestion = unreachable;
@@ -241,7 +241,7 @@ describe("a comparison", () => {
       skipped: [
         {
           nodeId: "m1",
-          reason: `it runs Skep 0.6.0, of feature level 6 instead of ${FEATURE_LEVEL}`,
+          reason: `it runs Skep 0.7.0, of feature level 7 instead of ${FEATURE_LEVEL}`,
         },
       ],
       differenceCount: 0,

@@ -42,8 +42,6 @@ export interface Context {
   readonly networkDrivers: readonly string[];
   /** At least one of its networks is. */
   readonly encrypted: boolean;
-  /** The task gets the socket of `skep.api=monitor`. */
-  readonly monitors: boolean;
 }
 
 export interface Filter<Demand> {

@@ -5,7 +5,7 @@ import { levelFilter } from "./level-filter.ts";
 import { SchedulerNode } from "./scheduler-node.ts";
 
 const filter = levelFilter(
-  object({ ContainerSpec: object({ Image: atLevel(6, string), User: atLevel(7, string) }) }),
+  object({ ContainerSpec: object({ Image: atLevel(7, string), User: atLevel(8, string) }) }),
 );
 const CONTEXT = {
   room: { nanoCpus: 0, memoryBytes: 0, generic: [], hostPorts: [] },
@@ -24,15 +24,9 @@ test("a spec without a newer field demands no level", () => {
 
 test("a newer field keeps its task off older workers, and is named", () => {
   const demand = filter.demand({ ContainerSpec: { User: "pg" } }, CONTEXT) ?? expect.unreachable();
-  const refused = ["0.6.0", "0.7.0", "2.0.0"].map((one) => filter.refuses(demand, worker(one)));
+  const refused = ["0.7.0", "0.8.0", "2.0.0"].map((one) => filter.refuses(demand, worker(one)));
   expect(refused).toEqual([true, false, false]);
-  expect(filter.detail(demand, worker("0.6.0"))).toBe(
-    "the field ContainerSpec.User needs feature level 7, and it runs Skep 0.6.0 (level 6)",
+  expect(filter.detail(demand, worker("0.7.0"))).toBe(
+    "the field ContainerSpec.User needs feature level 8, and it runs Skep 0.7.0 (level 7)",
   );
-});
-
-test("a task with a read-only socket stays off workers that would give it the whole API", () => {
-  const demand = filter.demand({}, { ...CONTEXT, monitors: true }) ?? expect.unreachable();
-  const refused = ["0.6.0", "0.7.0"].map((one) => filter.refuses(demand, worker(one)));
-  expect(refused).toEqual([true, false]);
 });

@@ -8,25 +8,18 @@ import {
   runsVersion,
   valuesOf,
 } from "../../shared/domain/feature-level.ts";
-import { MONITOR_LEVEL } from "../../shared/domain/labels/api-access.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import type { Filter } from "./filters.ts";
 
-type Need = Pick<Feature, "name" | "level">;
-
-const MONITOR_SOCKET: Need = { name: "the read-only Docker socket", level: MONITOR_LEVEL };
-
 /** @param shape of a task's spec */
-export function levelFilter(shape: Shape): Filter<Need> {
+export function levelFilter(shape: Shape): Filter<Feature> {
   const newestFirst = featuresOfShape(shape)
     .filter(({ level }) => level > BASE_LEVEL)
     .toSorted((a, b) => b.level - a.level);
   return {
     name: "level",
-    demand: (spec: TaskSpec, { monitors }) =>
-      newestFirst.find((feature) => valuesOf(spec, feature).length > 0) ??
-      (monitors ? MONITOR_SOCKET : undefined),
+    demand: (spec: TaskSpec) => newestFirst.find((feature) => valuesOf(spec, feature).length > 0),
     refuses: ({ level }, { node }) => levelOf(node) < level,
     detail: ({ name, level }, { node }) =>
       `${name} needs feature level ${level}, and it ${runsVersion(node.description?.skepVersion)}`,

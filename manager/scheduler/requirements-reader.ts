@@ -1,6 +1,5 @@
 /** Reads a task's requirements from its specs and from the networks that they name. */
 
-import { apiAccessOf } from "../../shared/domain/labels/api-access.ts";
 import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
 import type { Network, Task } from "../../shared/domain/objects.ts";
 import type { NetworkSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";
@@ -41,7 +40,6 @@ export class RequirementsReader {
         ...networks.map(({ Driver = "" }) => Driver),
         ...(usesIngress ? ["overlay"] : []),
       ],
-      monitors: service !== undefined && apiAccessOf(service) === "monitor",
       encrypted:
         networks.some(isEncrypted) || (usesIngress && isEncrypted(this.#networkSpec(INGRESS))),
     });

@@ -374,7 +374,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
   },
   previewSettings: {
     noun: "the settings of a stack's previews",
-    level: 7,
     encode: encodePreviewSettings,
     decode: decodePreviewSettings,
     indexes: {},
@@ -427,7 +426,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   stackVariables: {
-    level: 7,
     noun: "a stack's variables",
     encode: encodeStackVariables,
     decode: decodeStackVariables,

@@ -11,7 +11,6 @@ const VALUES = oneOf("home", "anywhere", "shared", "follow", "shared,follow");
 
 export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow" | "shared,follow"> = {
   name: "skep.volume",
-  laterValues: { "shared,follow": 7 },
   ...VALUES,
   respell: (text) => {
     const words = text.toLowerCase().split(/\s*,\s*/);

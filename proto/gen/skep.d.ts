@@ -10327,8 +10327,6 @@ export namespace skep {
 
             transferId: string;
 
-            hasFallback: boolean;
-
             static encode(message: skep.v1.ConnectRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ConnectRequest & skep.v1.ConnectRequest.$Shape;
@@ -10343,8 +10341,6 @@ export namespace skep {
                 images?: (boolean|null);
 
                 transferId?: (string|null);
-
-                hasFallback?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -31088,8 +31088,6 @@ export const skep = $root.skep = (() => {
 
             ConnectRequest.prototype.transferId = "";
 
-            ConnectRequest.prototype.hasFallback = false;
-
             ConnectRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -31103,8 +31101,6 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.images);
                 if (message.transferId != null && $Object.hasOwnProperty.call(message, "transferId") && message.transferId !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.transferId);
-                if (message.hasFallback != null && $Object.hasOwnProperty.call(message, "hasFallback") && message.hasFallback !== false)
-                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.hasFallback);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31163,15 +31159,6 @@ export const skep = $root.skep = (() => {
                                 message.transferId = value;
                             else
                                 delete message.transferId;
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.hasFallback = value;
-                            else
-                                delete message.hasFallback;
                             continue;
                         }
                     }

@@ -4,10 +4,10 @@ import { FEATURE_LEVEL, featuresOfShape, levelOfVersion, valuesOf } from "./feat
 
 test.each([
   ["", 0],
-  ["0.5.9", 0],
-  ["0.6.0-rc.1", 6],
-  ["0.6.0", 6],
+  ["0.6.9", 0],
+  ["0.7.0-rc.1", 7],
   ["0.7.0", 7],
+  ["0.8.0", 8],
   ["0.10.0", FEATURE_LEVEL],
   ["1.0.0", FEATURE_LEVEL],
   ["next", 0],
@@ -18,10 +18,10 @@ test.each([
 });
 
 test("finds a field's values inside lists", () => {
-  const shape = object({ Mounts: list(object({ Source: string, Owner: atLevel(7, string) })) });
+  const shape = object({ Mounts: list(object({ Source: string, Owner: atLevel(8, string) })) });
   const features = featuresOfShape(shape, ["spec"]);
   expect(features).toEqual([
-    { name: "the field Mounts.Owner", level: 7, path: ["spec", "Mounts", "Owner"] },
+    { name: "the field Mounts.Owner", level: 8, path: ["spec", "Mounts", "Owner"] },
   ]);
   const of = (stored: unknown): unknown => features.flatMap((one) => valuesOf(stored, one));
   expect(of({ spec: { Mounts: [{ Source: "a" }, { Owner: "" }, { Owner: "pg" }] } })).toEqual([

@@ -145,8 +145,6 @@ export type CopyFate = "delete" | "set-aside";
  * - `forgotten`: the operator has given the volume up, although a node may still have it.
  * - `released`: the operator has accepted that the service's next change leaves these data.
  * - `awaiting`: the service starts no task while an older twin in its stack may write them.
- *
- * For 0.6.0: the last two are states and not fields, which its managers store without reading them.
  */
 export type MountState =
   "kept" | "left" | "unseen" | "split" | "spread" | "forgotten" | "released" | "awaiting";

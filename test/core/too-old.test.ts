@@ -13,14 +13,14 @@ import { bench, createNodes, createTasks } from "./dispatch-bench.ts";
 
 const STEP = /host-w runs Skep 0\.5\.0, .* Upgrade every node to 0\.6\.0 first/;
 
-describe("the only manager's first start in a cluster that is stored as 0.5.0", () => {
+describe("the only manager's first start in a cluster that is stored as 0.6.0", () => {
   async function upgraded() {
     const { clock, leader } = bench();
     const { store, consensus } = leader;
     const { nodeId } = consensus.status().leader;
     await store.update((tx) => {
       for (const one of [node(nodeId), node("w")])
-        tx.create("node", { ...one, description: { ...one.description, skepVersion: "0.5.0" } });
+        tx.create("node", { ...one, description: { ...one.description, skepVersion: "0.6.0" } });
     });
     const stateDir = tempFolder();
     mkdirSync(join(stateDir, "raft"));
@@ -46,7 +46,7 @@ describe("the only manager's first start in a cluster that is stored as 0.5.0", 
   test("is refused while the worker runs that release, also at the next try", async () => {
     const { manager, run } = await upgraded();
     for (const first of [manager(), manager()]) {
-      first.hear("w", { name: "host-w", version: "0.5.0" });
+      first.hear("w", { name: "host-w", version: "0.6.0" });
       await expect(run(first)).rejects.toThrow(STEP);
       expect(first.hasBegun).toBe(false);
     }
@@ -56,7 +56,7 @@ describe("the only manager's first start in a cluster that is stored as 0.5.0", 
     const { manager, run } = await upgraded();
     expect(await run(manager())).toBeGreaterThanOrEqual(5_000);
     const later = manager();
-    later.hear("w", { name: "host-w", version: "0.5.0" });
+    later.hear("w", { name: "host-w", version: "0.6.0" });
     await run(later);
     expect(later.hasBegun).toBe(true);
   });
@@ -71,7 +71,7 @@ describe("the only manager's first start in a cluster that is stored as 0.5.0", 
   });
 });
 
-describe("a worker that comes back with 0.5.0", () => {
+describe("a worker that comes back with 0.6.0", () => {
   async function returned(awayMs: number) {
     const cluster = bench();
     const { clock, leader, dispatcher, agent } = cluster;
@@ -87,7 +87,7 @@ describe("a worker that comes back with 0.5.0", () => {
       const closed = new Promise((resolve) => client.onClose(resolve));
       const caller = { kind: "node", nodeId: "w", role: "worker", clusterId: "c" };
       dispatcher.session(server, { caller, peer: "10.0.0.9:5" });
-      client.send({ hello: { protocolVersion: PROTOCOL_VERSION, skepVersion: "0.5.0" } });
+      client.send({ hello: { protocolVersion: PROTOCOL_VERSION, skepVersion: "0.6.0" } });
       await clock.advance(2_000);
       return (await closed)?.message;
     };
@@ -101,9 +101,9 @@ describe("a worker that comes back with 0.5.0", () => {
       expect(nodeState("w")).toBe("disconnected");
     }
     expect(stored()).toMatchObject({
-      description: { skepVersion: "0.5.0" },
+      description: { skepVersion: "0.6.0" },
       status: {
-        message: "it runs Skep 0.5.0, which is too old: upgrade it to Skep 0.6.0 or later",
+        message: "it runs Skep 0.6.0, which is too old: upgrade it to Skep 0.7.0 or later",
       },
     });
     await clock.advance(125_000);

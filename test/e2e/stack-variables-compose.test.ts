@@ -12,12 +12,11 @@ import { convert } from "../../cli/project/convert/convert.ts";
 import { resolveProject } from "../../cli/project/read/project-driver.ts";
 import { envFileText } from "../../cli/project/variables/env-file.ts";
 import { withValues } from "../../manager/features/stacks/variables/uses.ts";
-import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { expandTemplate } from "../../shared/domain/specs/template.ts";
 import { tempFolder } from "../lib/temp-folder.ts";
 
 const MARKER = "from-the-laptop";
-const CLUSTER = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
+const CLUSTER = { nodes: undefined, running: [] };
 const context = { signal: new AbortController().signal, note() {} };
 const start = process.cwd();
 

@@ -5,7 +5,7 @@
 
 import type { ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import type { ApiVersion } from "../../../shared/domain/api/docker-api.ts";
+import { formatApiVersion } from "../../../shared/domain/api/docker-api.ts";
 import {
   type ContainerCall,
   containerCallOf,
@@ -18,14 +18,8 @@ import { readDocument } from "../../http/messages-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { forwardUpgrade } from "../../http/upgrade-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
-import { loweredTarget } from "../lowering.ts";
-import { raisingOf } from "../raising.ts";
 import { requireUncutExec, watchExec } from "./cut-execs.ts";
 import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
-import { answerRaised } from "./raised-answers.ts";
-
-/** For 0.6.0: the task's node may run that release, which refuses a newer version. */
-const NODE_API_VERSION: ApiVersion = { major: 1, minor: 51 };
 
 interface RemoteTask {
   readonly call: ContainerCall;
@@ -50,11 +44,7 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   endWith(response, task);
   if (call.action !== "exec") {
     logCall(parts, task);
-    const { version, path } = exchange.target;
-    const raising = raisingOf(version, NODE_API_VERSION, path, exchange.query);
-    if (incoming.method === "GET" && raising)
-      await answerRaised(exchange, upstream, target, raising);
-    else await forward(incoming, response, upstream, target, { signal });
+    await forward(incoming, response, upstream, target, { signal });
     return true;
   }
   const { bytes: body, document } = await readDocument(incoming);
@@ -121,8 +111,8 @@ async function findRemoteTask(parts: ProxyParts, asked: Asked): Promise<RemoteTa
   const { socket, taskId } = found;
   const upstream = new Upstream({ kind: "open", socket }, `the node of ${name}`);
   const path = pathAtEngine(target.path, call, taskId);
-  const atNode = loweredTarget(target.version, path, target.query, NODE_API_VERSION);
-  return { call, name, taskId, upstream, socket, target: atNode };
+  const version = target.version === undefined ? "" : `/v${formatApiVersion(target.version)}`;
+  return { call, name, taskId, upstream, socket, target: `${version}${path}${target.query}` };
 }
 
 async function isLocal(parts: ProxyParts, name: string, signal: AbortSignal): Promise<boolean> {

@@ -48,7 +48,6 @@ const DEPLOY = object({
   RegistryAuth: map(string),
   Check: boolean,
   AnonymousVolumes: string,
-  AdoptsLater: boolean,
   SeenVolumes: anything,
   Unbuilt: list(string),
   GuardedTags: list(string),
@@ -251,10 +250,9 @@ async function settle(
   const credentials = (): Promise<string> => names.credentialsFor(write, imageOf(spec));
   const seen = await volumes.survey({ spec, serviceId, root, credentials, caller }, signal);
   if (seen.Paths !== undefined) return { ...settled, seen };
-  const since = deploy.AdoptsLater ? "once its task has started" : "from the next deploy on";
   const unread =
     root === ""
-      ? `no node could read the image. If it has a VOLUME, that keeps its data ${since}`
+      ? "no node could read the image. If it has a VOLUME, that keeps its data once its task has started"
       : "a plan pulls no image, so it can't tell whether a VOLUME of the image needs a volume";
   return { ...settled, seen, warnings: [...warnings, unread] };
 }

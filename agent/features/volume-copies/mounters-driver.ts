@@ -14,7 +14,7 @@ import type { Rng } from "../../../shared/util/rng.ts";
 import type { Capability } from "../../capability/capability.ts";
 import type { NodeTopics } from "../../session/node-topic.ts";
 
-/** Outlasts an election. A leader of 0.6.0 never answers. */
+/** Outlasts an election. */
 const ANSWER_MS = 8_000;
 
 type Ask = (volumes: readonly string[], signal: AbortSignal) => Promise<MountersAnswer | undefined>;

@@ -1,6 +1,6 @@
 /** Carries out each kind of order (shared/features/volume-moves/transfer-topic.ts). */
 
-import { oldCopyName, stagingName } from "../../../shared/domain/volumes/copy-names.ts";
+import { stagingName } from "../../../shared/domain/volumes/copy-names.ts";
 import type {
   FillSource,
   TransferAction,
@@ -62,11 +62,6 @@ export class OrderExecutor {
       this.#change(order, async (store) => {
         const oldCopy = await store.setAside(order, order.identity, signal);
         return oldCopy === undefined ? {} : { oldCopy };
-      }),
-    discard: (order, { signal }) =>
-      this.#change(order, async (store) => {
-        await store.delete(order.volume, oldCopyName(order.volume, order.transferId), signal);
-        return {};
       }),
     probe: async (order, { signal }) => {
       const { store, fillerOf } = this.#ports;

@@ -42,7 +42,7 @@ const MAX_MESSAGE_LENGTH = 600;
 /** The leader can only wait for these orders. */
 function mustSucceed(order: TransferOrder): boolean {
   if (order.action === "adopt") return order.replaces;
-  return ["set-aside", "discard", "abandon"].includes(order.action);
+  return ["set-aside", "abandon"].includes(order.action);
 }
 
 export class Transfers {

@@ -76,7 +76,7 @@ export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
 
 const WITHOUT_VOLUMES: TransfersOptions["executor"] = {
   async execute({ action }) {
-    if (action === "abandon" || action === "discard") return {};
+    if (action === "abandon") return {};
     throw refusal(NO_ACCESS);
   },
   keepOnly() {},

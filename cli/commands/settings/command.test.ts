@@ -5,7 +5,7 @@ import { programFor } from "../../program/program.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** A manager's routes for settings, and a `skep` that talks to them. */
-function openCluster({ SkepVersion = "0.6.0", networks = [] } = {}) {
+function openCluster({ SkepVersion = "0.7.0", networks = [] } = {}) {
   const state = {
     spec: {
       Labels: { own: "label" },
@@ -137,10 +137,9 @@ test("network-encryption is refused while a manager would ignore it", async () =
 test("network-encryption encrypts the plain networks, also if it is on already", async () => {
   const networks = [{ Name: "ingress", Driver: "overlay" }];
   const line = "settings set network-encryption on";
-  const { skep, state } = openCluster({ SkepVersion: "0.7.0", networks });
+  const { skep, state } = openCluster({ networks });
   state.spec.NetworkDefaults = { Encrypted: true };
   expect((await skep(line)).stderr).toContain("Encrypted ingress");
-  await expect(openCluster({ networks }).skep(line)).rejects.toThrow("needs Skep 0.7.0");
 });
 
 test("metrics-port names a node that the other nodes can't scrape", async () => {

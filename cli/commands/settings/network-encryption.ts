@@ -1,12 +1,9 @@
 /** The setting `network-encryption`. Turning it on also encrypts the networks that exist. */
 
 import { isPlainByDefault } from "../../../shared/domain/network/encrypted.ts";
-import { requireLevel, requirePeers } from "../../api/node-versions.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import type { CliContext } from "../../context/context.ts";
 import { changeSpec } from "./cluster-spec.ts";
-
-/** For 0.6.0: only the managers of this level encrypt a network in place. */
-const SWITCH_LEVEL = 7;
 
 export async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
   await requirePeers(context);
@@ -22,7 +19,6 @@ async function hasPlainNetworks({ api }: CliContext): Promise<boolean> {
 }
 
 async function encryptNetworks(context: CliContext): Promise<void> {
-  await requireLevel(context, SWITCH_LEVEL, "encrypting the networks that exist");
   const { Networks } = await context.api().call("/skep/v1/network/encrypt", { method: "POST" });
   if (Networks.length > 0) context.note(`Encrypted ${Networks.join(", ")}. No task restarts.\n`);
 }

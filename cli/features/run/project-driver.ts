@@ -122,25 +122,19 @@ export async function runFromFile(
 ): Promise<CreatedRun> {
   const part = { key, wanted: [key] };
   let created: CreatedRun | undefined;
-  await deployPart(
-    context,
-    project,
-    part,
-    choice,
-    async ({ AnonymousVolumes, AdoptsLater, ...deploy }) => {
-      const result = await guarded(context, choice, (guard) =>
-        context.api().call(stackPath(project.name, "run"), {
-          method: "POST",
-          query: { [RESOLVE_IMAGE]: "always", ...guard },
-          body: { ...deploy, Run },
-          signal: context.signal,
-          timeoutMs: NEW_IMAGE_TIMEOUT_MS,
-        }),
-      );
-      created = result.Run;
-      return result;
-    },
-  );
+  await deployPart(context, project, part, choice, async ({ AnonymousVolumes, ...deploy }) => {
+    const result = await guarded(context, choice, (guard) =>
+      context.api().call(stackPath(project.name, "run"), {
+        method: "POST",
+        query: { [RESOLVE_IMAGE]: "always", ...guard },
+        body: { ...deploy, Run },
+        signal: context.signal,
+        timeoutMs: NEW_IMAGE_TIMEOUT_MS,
+      }),
+    );
+    created = result.Run;
+    return result;
+  });
   invariant(created !== undefined, "a deploy that is no plan has sent its request");
   return created;
 }

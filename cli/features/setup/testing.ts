@@ -34,7 +34,7 @@ export const member = (NodeID, ControlAvailable = true, LocalNodeState = "active
 export function clusterOf(nodes, { links = {}, ...changes } = {}, prefix = "203.0.113") {
   const listed = nodes.map(([name, isManager]) => {
     const ip = `${prefix}.${name.charCodeAt(0) - 96}`;
-    return { id: name, name, ip, isManager, isReady: true, version: "0.6.0" };
+    return { id: name, name, ip, isManager, isReady: true, version: "0.7.0" };
   });
   return {
     nodes: listed,

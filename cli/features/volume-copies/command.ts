@@ -3,7 +3,6 @@
 import type { Command } from "commander";
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import type { Guard } from "../../../shared/domain/api/guard.ts";
-import { withInUse } from "../../../shared/domain/migration/previous-release.ts";
 import type {
   CopyReport,
   DeletionReport,
@@ -237,7 +236,7 @@ async function awaitDeletion(
 ): Promise<void> {
   const { signal } = context;
   await pollPatiently(context, "see `skep volume ls`", {
-    ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }).then(withInUse),
+    ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }),
     until: ({ IsDone, IsDeferred, IsInUse, Error: error }) => {
       if (error !== undefined)
         throw new CliError(

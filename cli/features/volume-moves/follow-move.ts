@@ -61,7 +61,7 @@ function verbsOf({ Cause }: MoveReport): readonly [string, string] {
 }
 
 function hasEnded({ Step, Error: error, TaskError }: MoveReport): boolean {
-  return ["keeping", "discarding", "probed"].includes(Step) || (error ?? TaskError) !== undefined;
+  return ["keeping", "probed"].includes(Step) || (error ?? TaskError) !== undefined;
 }
 
 function failureText(move: MoveReport): string {

@@ -16,7 +16,6 @@ const STEP_WORDS: Readonly<Record<MoveReport["Step"], (move: MoveReport) => stri
   adopting: () => "changing the home",
   starting: ({ Services, To }) => `starting ${Services.join(", ") || "the tasks"} on ${To}`,
   keeping: () => "done",
-  discarding: () => "done",
   undoing: () => "given up",
   failed: () => "given up",
   probed: () => "checked",

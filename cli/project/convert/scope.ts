@@ -20,8 +20,6 @@ export interface NodeFact {
 }
 
 export interface ClusterFacts {
-  /** The lowest feature level among the managers. */
-  readonly level: number;
   /** Undefined in a dry run, which asks no cluster. */
   readonly nodes: readonly NodeFact[] | undefined;
   /** The specs that the stack's services have. */

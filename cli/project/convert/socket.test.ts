@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
-import { convertWeb, saying } from "../testing.ts";
+import { convertWeb } from "../testing.ts";
 
 const mounting = (source = "/var/run/docker.sock", read_only = true) => ({
   volumes: [{ type: "bind", source, target: "/var/run/docker.sock", read_only }],
 });
-const deployed = (web, stored = undefined, level = 7) =>
-  convertWeb(web, {}, { cluster: { level, running: stored ? [stored] : [] } });
+const deployed = (web, stored = undefined) =>
+  convertWeb(web, {}, { cluster: { running: stored ? [stored] : [] } });
 const accessOf = (...given) => apiAccessOf(deployed(...given).service);
 
 test.each([
@@ -41,12 +41,4 @@ test("a service that gains the mount or its :ro, or loses its label, is limited"
   for (const before of [{}, mounting(undefined, false), labelled]) {
     expect(accessOf(mounting(), deployed(before).service)).toBe("monitor");
   }
-});
-
-test("managers of 0.6.0 get no new service whose :ro they would ignore", () => {
-  expect(deployed(mounting(), undefined, 6).said).toEqual(
-    saying("^refused services.web.volumes.0: .*skep.api=read"),
-  );
-  const { Labels: _, ...running } = deployed(mounting()).service;
-  expect(deployed(mounting(), running, 6).said).toEqual([]);
 });

@@ -146,9 +146,7 @@ function openOrder(tx: ReadTx, texts: SecretTexts, access: RepositoryAccess): Pl
 
 function whySkipped(node: Node, left: readonly NodeId[]): string | undefined {
   if (left.includes(node.id)) return "--without names it";
-  if (node.status.state !== "ready") return `it is ${node.status.state}`;
-  // For 0.6.0: its node does not know the test.
-  return node.description?.skepVersion?.startsWith("0.6.") ? "it runs Skep 0.6" : undefined;
+  return node.status.state === "ready" ? undefined : `it is ${node.status.state}`;
 }
 
 function rowOf(node: Node, report?: PlaceReport, skipped?: string): NodeTest {

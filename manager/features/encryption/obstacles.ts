@@ -1,5 +1,4 @@
 /** Says why networks can't be encrypted in place: from the nodes' records, and from their trials. */
-import { levelOf, releaseOf } from "../../../shared/domain/feature-level.ts";
 import { mtuOptionOf } from "../../../shared/domain/network/mtu-option.ts";
 import { parseWireguardKey } from "../../../shared/domain/network/values.ts";
 import { dataAddressOf, lacksAddress } from "../../../shared/domain/nodes/data-address.ts";
@@ -18,8 +17,6 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { ReadTx } from "../../store/types.ts";
 
-/** For 0.6.0: only the nodes of this level can try tunnels, and switch a network whose containers run. */
-const SWITCH_LEVEL = 7;
 const MAX_ERROR_LENGTH = 200;
 
 /** Holds undefined for a node that has not answered. */
@@ -55,12 +52,8 @@ export function carries(tx: ReadTx, node: Node, networks: readonly Network[]): b
 export function nodeObstacles(tx: ReadTx, networks: readonly Network[]): readonly string[] {
   return membersOf(tx).flatMap((node): readonly string[] => {
     const name = hostnameOf(node);
-    const { skepVersion, wireguardPublicKey, runtime } = node.description ?? {};
+    const { wireguardPublicKey, runtime } = node.description ?? {};
     const orRemove = isUnreachable(node) ? `, or run \`${sh`skep node rm ${name}`}\`` : "";
-    if (skepVersion && levelOf(node) < SWITCH_LEVEL) {
-      const upgrade = `Upgrade it to ${releaseOf(SWITCH_LEVEL)}`;
-      return [`${name} runs Skep ${skepVersion}. ${upgrade}${orRemove}`];
-    }
     if (wireguardPublicKey !== undefined || !carries(tx, node, networks)) return [];
     if (runtime === "process") {
       const why = `${name} runs tasks as processes, whose traffic can't be encrypted`;

@@ -89,11 +89,10 @@ const lost = (nodeId: string, loss: string) => ({ lost: [{ nodeId, loss }] });
 const NO_KEY = { wireguardPublicKey: undefined, wireguardPort: undefined };
 
 test.for([
-  ["an older node", {}, { description: { skepVersion: "0.6.0" } }, /host-b runs Skep 0.6.0/],
   [
-    "an older node that is down",
+    "a node without WireGuard that is down",
     {},
-    { description: { skepVersion: "0.6.0" }, status: DOWN },
+    { description: NO_KEY, status: DOWN },
     /skep node rm host-b/,
   ],
   ["a node without WireGuard", {}, { description: NO_KEY }, /host-b has no WireGuard/],

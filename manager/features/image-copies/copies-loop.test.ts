@@ -34,7 +34,7 @@ async function open({
       role: "worker",
       description: { ...description, skepVersion },
     }));
-  for (const id of "abc") await setVersion(id, "0.6.0");
+  for (const id of "abc") await setVersion(id, "0.7.0");
   for (const id of "bc") await cluster.setAvailability(id, "pause");
   const TaskTemplate = { ContainerSpec: { Image, Mounts }, Placement: { Constraints } };
   await cluster.create("app", { Mode: { Replicated: { Replicas: 1 } }, TaskTemplate });
@@ -200,7 +200,7 @@ async function moved(options = {}) {
   const { cluster } = opened;
   await cluster.run(70);
   await cluster.addNode("d");
-  await opened.setVersion("d", "0.6.0");
+  await opened.setVersion("d", "0.7.0");
   for (const id of "bd") await cluster.setAvailability(id, "pause");
   await cluster.setAvailability("a", "drain");
   await cluster.run(20);

@@ -75,8 +75,6 @@ export class ImageCopiesLoop {
       if (this.#answers.has(nodeId)) this.#wake();
     });
     this.#work = topics.open(IMAGE_WORK, (nodeId) => this.#noteWork(nodeId));
-    // For 0.6.0: its node asks nothing until it has had orders.
-    this.#questions.order(new Map());
     this.#wake = runDuty(ports, signal, {
       apply: (change) => {
         if (change.table === "node" && change.kind === "remove")

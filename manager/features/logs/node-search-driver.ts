@@ -75,8 +75,6 @@ export class NodeSearch {
     const response = await this.#within(SILENCE_MS, client.send(request));
     if (response.statusCode === 200) return response.setEncoding("utf8")[Symbol.asyncIterator]();
     response.resume();
-    // For 0.6.0: it keeps no access log for searches.
-    if (response.statusCode === 404) throw new Error("its version of Skep can't do this search");
     throw new Error(`it answered with the status ${response.statusCode}`);
   }
 

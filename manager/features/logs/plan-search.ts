@@ -1,7 +1,6 @@
 /** Turns a client's query into the search that nodes get, and chooses the nodes. */
 
 import type { ParameterOf } from "../../../shared/contract/lookup.ts";
-import { BASE_LEVEL, levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
@@ -101,10 +100,8 @@ export function planRequestSearch(
   const requests = requestFilterOf(query);
   const search = { ...sharedFields(query, serviceIds), services, stacks, requests };
   // A former edge still has its log, but no other node should make the search fail.
-  const mayAnswer = (node: Node): boolean =>
-    node.status.state === "ready" && levelOf(node) > BASE_LEVEL;
   const targets = [...tx.all("node")]
-    .filter((node) => isEdge(node) || mayAnswer(node))
+    .filter((node) => isEdge(node) || node.status.state === "ready")
     .map((node) => ({ node, tasks: [] }))
     .filter((target) => mayHaveLines(target, search.sinceMs || now - KEPT_LOGS_LIFE_MS));
   return { search, targets, goneNames };

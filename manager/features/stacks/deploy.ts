@@ -78,19 +78,9 @@ export function deployStack(
       apply(write, deploy, encryption),
     );
     const earlier = deploy.isCheck && earlierDeploys(tx, context.subject, deploy);
-    const told = deploy.isCheck && context.guard === undefined ? doubtsAsWarnings(result) : result;
     return {
-      answer: { ...told, ...earlier, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
+      answer: { ...result, ...earlier, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
     };
-  };
-}
-
-/** For 0.6.0: its `skep up` checks without a guard, and gives up at a refusal before it could ask. */
-function doubtsAsWarnings(result: StackResult): StackResult {
-  return {
-    ...result,
-    Warnings: [...result.Warnings, ...result.Refusals.filter(({ IsGuarded }) => IsGuarded)],
-    Refusals: result.Refusals.filter(({ IsGuarded }) => !IsGuarded),
   };
 }
 

@@ -20,7 +20,7 @@ async function dockerUpdate(before, after, query = "") {
   return status === 200 ? "" : json.message;
 }
 
-test("a check without a guard only warns of what its deploy may still accept", async () => {
+test("a check without a guard lists what needs a yes, and its deploy is refused", async () => {
   const shop = await shopForTest();
   const db = (digit: string) => ({
     Services: [app("db", { Image: pinned("postgres:latest", digit), Mounts: [ROWS] })],
@@ -29,10 +29,7 @@ test("a check without a guard only warns of what its deploy may still accept", a
   const moved = { Spec: db("2"), GuardedTags: ["shop_db"] };
   const send = (query: string, Check: boolean) =>
     shop.ask("POST", `/skep/v1/stacks/shop/deploy${query}`, { ...moved, Check });
-  expect((await send("", true)).json).toMatchObject({
-    Refusals: [],
-    Warnings: [{ IsGuarded: true }],
-  });
+  expect((await send("", true)).json.Refusals).toMatchObject([{ IsGuarded: true }]);
   expect((await send("?guard=refuse", true)).json.Refusals).toMatchObject([{ IsGuarded: true }]);
   expect((await send("", false)).status).toBe(400);
 });

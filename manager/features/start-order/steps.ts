@@ -1,7 +1,7 @@
 /**
  * Lets a step of `pre_start` write its service's volume alone. Its node prepares it, and holds it
- * back while the old task runs; for an older node the scheduler does (../../volumes/claim.ts). These
- * rules stop that task once the step could start, and bring it back if the step fails.
+ * back while the old task runs. These rules stop that task once the step could start, and bring it
+ * back if the step fails.
  */
 
 import { ownerOfStep, stepName } from "../../../shared/domain/labels/step-label.ts";

@@ -46,10 +46,8 @@ type Pair = { readonly [Role in TransferRole]?: TransferOrder | false };
 function fillSourceOf({ tx, volume: { name, snapshot, copy } }: Input): FillSource {
   if (copy !== undefined) return { kind: "copy", ...copy };
   if (snapshot === undefined) return { kind: "node" };
-  // For 0.6.0: its leader stores a dry run with `ID/VOLUME` as the id.
-  const [id = "", source = snapshot.fromVolume ?? name] = snapshot.id.split(/\/(.*)/s);
-  const access = accessOf(tx, snapshot.secrets, source);
-  return { kind: "snapshot", snapshot: { id, bytes: snapshot.bytes, access } };
+  const access = accessOf(tx, snapshot.secrets, snapshot.fromVolume ?? name);
+  return { kind: "snapshot", snapshot: { id: snapshot.id, bytes: snapshot.bytes, access } };
 }
 
 /**

@@ -9,7 +9,7 @@ import type { ReadTx } from "../../store/types.ts";
 
 const EXPIRE_LABEL: Label<number> = {
   name: "skep.expire",
-  level: 7,
+  level: 8,
   ...DURATION,
   about: "The service is removed after that time.",
 };

@@ -19,8 +19,6 @@ import {
   type MemberList,
 } from "../membership.ts";
 
-/** For 0.6.0: a removed member of that release stops its Raft only on these words. */
-const REMOVED_MESSAGE = "this raft member was removed from the cluster";
 /** Stands for the leader that admitted this manager. */
 const HOST = "";
 
@@ -109,7 +107,7 @@ export class PeerAdmission {
 
 /** A removed member that gets this stops its Raft. */
 function removedError(): ClusterError {
-  return new ClusterError("FAILED_PRECONDITION", REMOVED_MESSAGE, {
+  return new ClusterError("FAILED_PRECONDITION", "this raft member was removed from the cluster", {
     reason: { kind: "member-removed" },
   });
 }

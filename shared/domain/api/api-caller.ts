@@ -60,7 +60,6 @@ function ascii(text: string): string {
 
 export function formatApiCaller(caller: ApiCaller): string {
   if (caller.kind === "skep") return SKEPD_TEXT;
-  // For 0.6.0: its leader would refuse the kind `reader`. skepd passes on only a reader's reads.
   const sent = caller.kind === "reader" ? { ...caller, kind: "admin", role: "read" } : caller;
   return ascii(JSON.stringify(sent));
 }

@@ -57,7 +57,7 @@ export interface StackDeploy {
   readonly Orphans?: readonly string[];
   /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
   readonly RegistryAuth?: Readonly<Record<string, string>>;
-  /** Answers as a deploy would, and changes nothing. What needs a yes is a warning, unless the query has `guard=refuse`. */
+  /** Answers as a deploy would, and changes nothing. */
   readonly Check?: boolean;
   /** The client has checked that no value is empty only because a variable is not set. */
   readonly ChecksVariables?: boolean;
@@ -68,19 +68,17 @@ export interface StackDeploy {
   /** Stops the steps that run, instead of waiting for their end. A rollback takes it too. */
   readonly EndSteps?: boolean;
   readonly FoundVolumes?: FoundVolumes;
-  /** Replicas share the volumes that this deploy creates, as under Compose. 0.6.0 ignores this field. */
+  /** Replicas share the volumes that this deploy creates, as under Compose. */
   readonly SharesVolumes?: boolean;
   /** The git checkout that has the project. */
   readonly Checkout?: Checkout;
-  /** With `Began`: a later `Check` answers with it. A leader of 0.6.0 ignores this field. */
+  /** With `Began`: a later `Check` answers with it. */
   readonly Source?: ProjectSource;
   /**
    * Single replicas keep the data in their image's `VOLUME`, as under Compose. With `renew`, all
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
-  /** For 0.6.0: asks its leader to adopt the volumes of an image that no node can read. Later ones always do. */
-  readonly AdoptsLater?: boolean;
   /**
    * The names of services for which nobody has asked for a newer image. A moved tag is guarded,
    * unless it names a major version or the team's own image.

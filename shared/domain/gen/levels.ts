@@ -3,27 +3,4 @@ import type { Feature } from "../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
-  node: [
-    {"name":"the field NodeStatus.reasonJson","level":7,"path":["status","reason"]},
-    {"name":"the field NodeStatus.sickness","level":7,"path":["status","sickness"]},
-    {"name":"the field NodeStatus.witness","level":7,"path":["status","witness"]},
-  ],
-  service: [
-    {"name":"the field UpdateStatus.reasonJson","level":7,"path":["updateStatus","reason"]},
-    {"name":"the field Service.unmetJson","level":7,"path":["unmet"]},
-    {"name":"the field Hold.unmetJson","level":7,"path":["hold","unmet"]},
-  ],
-  network: [
-    {"name":"the field Network.keepsPlainMtu","level":7,"path":["keepsPlainMtu"]},
-  ],
-  specRevision: [
-    {"name":"the field SpecRevision.origin","level":7,"path":["origin"]},
-  ],
-  stackVersion: [
-    {"name":"the field StackVersion.origin","level":7,"path":["origin"]},
-    {"name":"the field StackVersion.variables","level":7,"path":["variables"]},
-  ],
-  ownedStack: [
-    {"name":"the field OwnedStack.preview","level":7,"path":["preview"]},
-  ],
 };

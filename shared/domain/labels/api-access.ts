@@ -7,18 +7,14 @@ import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 /** "full" is skepd's own API, and "monitor" is its lists, events, stats and logs. */
 export type ApiAccess = "read" | "monitor" | "full" | "engine";
 
-/** For 0.6.0: its node gives a task with "monitor" the whole API. */
-export const MONITOR_LEVEL = 7;
-
 /**
  * With the value `monitor`, a service without `skep.api` gets that API. `skep up` sets it for a
- * socket with `:ro`. The name is outside `skep.*`, so that such a deploy raises no feature level.
+ * socket with `:ro`.
  */
 export const API_DEFAULT_LABEL = "io.skep.api-default";
 
 export const API_LABEL: Label<ApiAccess> = {
   name: "skep.api",
-  laterValues: { monitor: MONITOR_LEVEL, full: MONITOR_LEVEL },
   ...withSynonyms(oneOf("read", "monitor", "full", "engine"), { readonly: "read", ro: "read" }),
   about:
     "The tasks get this API at [`/var/run/docker.sock`](../guides/host-access.md#the-docker-socket).",

@@ -6,7 +6,7 @@ import { API_DEFAULT_LABEL, API_LABEL, apiAccessOf, isBind } from "./api-access.
 /** Only a node knows where its sockets are, so clients and managers go by the file's name. */
 const SOCKET_NAME = /(?:docker|podman|skep)[^/]*\.sock$/;
 
-export function isSocketMount(mount: Mount): boolean {
+function isSocketMount(mount: Mount): boolean {
   return isBind(mount) && SOCKET_NAME.test(plainPath(mount.Source ?? ""));
 }
 

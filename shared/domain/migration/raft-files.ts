@@ -10,7 +10,7 @@ export function migrateRemovedMember(stored: unknown): unknown {
  * and would skip the entries that they can't read. But they compare the id before they open the
  * log, and print both ids if they differ. So a note in the id stops them, and tells the operator
  * why.
- * @param releases those that can read the log, like "Skep 0.7.0 or later"
+ * @param releases those that can read the log, like "Skep 0.8.0 or later"
  */
 export function withLevelNote(clusterId: string, level: number, releases: string): string {
   return `${clusterId} (which uses feature level ${level}: this manager needs ${releases})`;

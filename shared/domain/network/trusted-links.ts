@@ -24,7 +24,7 @@ function parseRange(text: string): IpNetwork | undefined {
   return address === undefined ? parseCidr(text) : { ...address, prefix: address.width };
 }
 
-/** An invalid label, which 0.6.0 lets an API client store, counts as "none". */
+/** An invalid label, which an earlier release may have stored, counts as "none". */
 export function trustedLinksOf(spec: SwarmSpec): string {
   const value = spec.Labels?.[TRUSTED_LINKS_LABEL] ?? "none";
   return parseTrustedLinks(value) === undefined ? "none" : value;

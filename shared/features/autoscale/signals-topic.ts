@@ -86,8 +86,7 @@ function parseValue(field: string, value: number | undefined): number {
   refuse(field, `${show(value)}: expected a number from 0 to ${MAX_VALUE}`);
 }
 
-/** For 0.6.0: its nodes report no traffic, so their tasks may have clients. */
-function parseUsage([cores, bytes, received = 1]: readonly number[]): TaskUsage {
+function parseUsage([cores, bytes, received]: readonly number[]): TaskUsage {
   return [parseValue("cores", cores), parseValue("bytes", bytes), parseValue("received", received)];
 }
 

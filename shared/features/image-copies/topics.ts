@@ -154,7 +154,7 @@ export interface PrefetchOrder extends Pick<CopyOrder, "image" | "registryAuth">
   readonly serviceId: string;
 }
 
-/** The image of an update that will reach the node's task. A node of 0.6.0 does not follow this topic. */
+/** The image of an update that will reach the node's task. */
 export const IMAGE_PREFETCH: Topic<PrefetchOrder, { readonly error: string }> = {
   name: "image-prefetch",
   maxReports: IMAGE_WORK.maxReports,

@@ -4,7 +4,7 @@
  */
 import { type RequestFilter, SHORT_ID_LENGTH } from "./search.ts";
 
-/** A manager serves GET to clients. A node serves POST to managers, and an older node answers 404. */
+/** A manager serves GET to clients. A node serves POST to managers. */
 export const REQUEST_LOGS_PATH = "/skep/v1/http/logs";
 
 /** Stands for the service of requests that no site's route matches. No service can have this name or id. */

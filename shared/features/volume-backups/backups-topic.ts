@@ -4,7 +4,6 @@
  * soon as it has the outcome. A node ends its work on a withdrawn order, and drops the report.
  */
 
-import { saysPathIsSilent } from "../../domain/migration/previous-release.ts";
 import type { SizeDrop } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import {
@@ -201,7 +200,7 @@ function parseReport(document: unknown): BackupReport {
   return {
     state,
     ...(message && { message: plainLine(message, MAX_MESSAGE_LENGTH) }),
-    ...((report.isPathSilent ?? saysPathIsSilent(message)) && { isPathSilent: true }),
+    ...(report.isPathSilent && { isPathSilent: true }),
     doneBytes,
     totalBytes,
     pausedMs,

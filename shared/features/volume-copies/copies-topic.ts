@@ -6,7 +6,6 @@
  * an id. The node carries it out once, and answers with that id under the order's key.
  */
 
-import { saysInUse } from "../../domain/migration/previous-release.ts";
 import type { CopyRole, CopySize } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import { isVolumeName, parseCopyName } from "../../domain/volumes/copy-names.ts";
@@ -147,7 +146,7 @@ function parseAnswer(document: unknown): CopyAnswer {
   const {
     id = "",
     error,
-    isInUse = saysInUse(error),
+    isInUse,
     identity,
     size,
     copiedMs,

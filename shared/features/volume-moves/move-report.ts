@@ -33,8 +33,7 @@ export interface MoveReport {
   /** The id of that node, because two may have one hostname. */
   readonly ToID?: string;
   readonly Cause: MoveCause;
-  // For 0.6.0: only its leader answers with "discarding".
-  readonly Step: MoveStep | "discarding";
+  readonly Step: MoveStep;
   readonly Pass: number;
   /** The size of the volumes, and how much of it the present pass has done. */
   readonly Bytes: number;

@@ -16,7 +16,6 @@
  * report. A node deletes nothing without an order.
  */
 
-import { saysInUse } from "../../domain/migration/previous-release.ts";
 import type { ChosenCopy } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import type { VolumeOwner } from "../../domain/volumes/volume-identity.ts";
@@ -68,8 +67,6 @@ interface SourceOrders {
    * name as `oldCopy`. It is done without `oldCopy` if the node has neither the volume nor its copy.
    */
   readonly "set-aside": { readonly identity: string };
-  /** For 0.6.0: its leader may order to delete the old copy that this transfer has set aside. */
-  readonly discard: object;
 }
 
 interface TargetOrders {
@@ -123,7 +120,7 @@ export interface TransferReport {
   readonly action: TransferAction;
   readonly pass?: number;
   /**
-   * `failed` ends a move whose home has not changed. A node tries `set-aside`, `discard`, `abandon`
+   * `failed` ends a move whose home has not changed. A node tries `set-aside`, `abandon`
    * and an `adopt` that replaces again by itself, because the leader can only wait for those.
    */
   readonly state: "working" | "done" | "failed";
@@ -141,7 +138,7 @@ export interface TransferReport {
 
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
 const REPORT = object({
-  action: choice("measure", "send", "set-aside", "discard", "probe", "fill", "adopt", "abandon"),
+  action: choice("measure", "send", "set-aside", "probe", "fill", "adopt", "abandon"),
   pass: COUNT,
   state: choice("working", "done", "failed"),
   message: string,
@@ -165,7 +162,7 @@ function parseReport(document: unknown): TransferReport {
   const texts = (["message", "identity", "oldCopy"] as const).flatMap((name) =>
     report[name] === undefined ? [] : [[name, plainLine(report[name], MAX_TEXT_LENGTH)]],
   );
-  const use = (report.isInUse ?? saysInUse(report.message)) && { isInUse: true };
+  const use = report.isInUse && { isInUse: true };
   return { ...Object.fromEntries([...numbers, ...texts]), ...use, action, state };
 }
 

@@ -57,7 +57,7 @@ export function connectDirectly(
         );
       }
     });
-    call.send({ ...request, hasFallback: true });
+    call.send(request);
     call.end();
   });
 }

@@ -34,7 +34,7 @@ export async function logIn(
   const { name, role, expiresMs } = login;
   const { remoteAddress: address } = incoming.socket;
   logger.info({ address, login: name, role }, "a user logged in to the web page");
-  // For 0.6.0: `skep ui` also serves that release's page, which knows only these names.
+  // The page tells only whether its user may change something.
   const shown: UiRole = role === "read" ? "read-only" : "operator";
   sendJson(response, 200, { session, role: shown, expiresMs });
 }

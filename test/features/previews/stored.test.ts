@@ -1,5 +1,5 @@
-/** Variables and previews in a backup of the cluster, and beside a manager of the last release. */
-import { describe, expect, test } from "vitest";
+/** Variables and previews in a backup of the cluster. */
+import { expect, test } from "vitest";
 import { adoptState } from "../../../manager/features/cluster-backups/restored-state.ts";
 import { app, changesOf, shopForTest } from "../../../manager/features/stacks/testing.ts";
 import { nodeForTest } from "../../../manager/gateway/testing/gateway.ts";
@@ -61,33 +61,4 @@ test("variables and previews come back from a backup of the cluster, and still w
   });
   expect(changesOf(result)).toEqual(["update shop_web"]);
   expect(restored.envOf("shop_web")).toEqual(["KEY=2"]);
-});
-
-describe("beside a manager of 0.6.0", () => {
-  const UPGRADE =
-    /needs feature level 7 on every manager, but the manager host-old runs Skep 0.6.0/;
-
-  test.each([
-    ["variables", IMPORT, UPGRADE],
-    ["variables", { ...IMPORT, ForPreviews: true }, UPGRADE],
-    ["preview-settings", SETTINGS, UPGRADE],
-    ["previews", { Name: "pr-1", Empty: true }, /are not enabled/],
-  ])(
-    "a request for %s stores nothing, and the stack deploys as before",
-    async (route, body, why) => {
-      const shop = await shopWithUsers();
-      const node = nodeForTest("old", MANAGER);
-      const description = { ...node.description, skepVersion: "0.6.0" };
-      await shop.store.update((tx) => tx.create("node", { ...node, description }));
-      await shop.deploy({ Services: [app("db")] });
-      const { status, json } = await shop.ask("POST", `${STACK}/${route}`, body);
-      expect({ status, message: json.message }).toEqual({
-        status: 400,
-        message: expect.stringMatching(why),
-      });
-      expect(await shop.ok("GET", `${STACK}/variables`)).toHaveProperty("Revision", 0);
-      expect(changesOf(await shop.deploy({ Services: [app("web")] }))).toEqual(["create shop_web"]);
-      expect(shop.store.view((tx) => tx.level)).toBe(6);
-    },
-  );
 });

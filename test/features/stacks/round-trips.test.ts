@@ -37,8 +37,8 @@ const NODE = {
   Description: { Hostname: "a" },
   Status: { State: "ready" },
   ManagerStatus: { Leader: true, Reachability: "reachable" },
-  SkepVersion: "0.6.0",
-  FeatureLevel: 6,
+  SkepVersion: "0.7.0",
+  FeatureLevel: 7,
 };
 const SERVICES = ["db", "web"].map((ID) => ({ ID, Spec: { Name: `shop_${ID}` } }));
 const ANSWERS = {

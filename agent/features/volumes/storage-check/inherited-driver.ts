@@ -1,7 +1,7 @@
 /**
- * Before 0.6.0, a task got the node's volume whatever device and server its mount named, so that
- * volume has the service's data. Such a mount is *inherited*, and gets no substitute until the user
- * changes its device or server, or restarts the service.
+ * Under an earlier release, a task got the node's volume whatever device and server its mount named,
+ * so that volume has the service's data. Such a mount is *inherited*, and gets no substitute until
+ * the user changes its device or server, or restarts the service.
  */
 import { join } from "node:path";
 import type { Mount } from "../../../../shared/domain/spec.ts";

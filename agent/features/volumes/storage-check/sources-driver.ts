@@ -32,7 +32,7 @@ export async function asMounted(
   if (volume === undefined) return mount;
   const options = Object.entries(VolumeOptions?.DriverConfig?.Options ?? {}).sort();
   if (namesOtherStorage(mount, volume.options)) {
-    // Before 0.6.0, such an engine got a plain volume for this very mount, so that has the data.
+    // An earlier release gave such an engine a plain volume for this mount, which has the data.
     if (volume.identity !== EXTERNAL && (await volumes.ignoresMountOptions?.(signal))) return mount;
     const digest = createHash("sha256").update(JSON.stringify(options)).digest("hex");
     return { ...mount, Source: substituteName(name, digest) };

@@ -157,8 +157,7 @@ async function follow(
   try {
     const last = await pollPatiently(context, hint, {
       ask: () => context.api().call(`${MOVES_PATH}/${id}`, { signal }),
-      until: (move) =>
-        move.Error !== undefined || ["starting", "keeping", "discarding"].includes(move.Step),
+      until: (move) => move.Error !== undefined || ["starting", "keeping"].includes(move.Step),
       meanwhile: (move) => {
         const amount = `${formatBytes(move.BytesDone)} of ${formatBytes(move.Bytes || (Snapshot?.Bytes ?? 0))}`;
         show("restore", `Restoring ${titleOf(Name)}: ${move.Waits ?? amount}`);

@@ -14,7 +14,7 @@ import {
 import { newSshKey } from "../../../../shared/node/ssh-keys.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { guarded, mayAsk } from "../../../api/guard-driver.ts";
-import { requireLevel } from "../../../api/node-versions.ts";
+import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, gather, say, warn } from "../../../context/context.ts";
@@ -31,7 +31,6 @@ interface Options extends SheetFileOptions {
   readonly yes?: boolean;
 }
 
-const LEVEL = 7;
 const PASSWORD_BYTES = 32;
 /** A node's restic gives up after two minutes, and the others follow the first. */
 const TEST_MS = 10 * 60_000;
@@ -63,7 +62,7 @@ async function backUpTo(context: CliContext, place: string, options: Options): P
   const asks = options.yes !== true && mayAsk(context);
   const Texts = { ...(await readSheetFiles(options)), repository: place };
   if (file !== undefined) await checkSheetFile(context, file);
-  await requireLevel(context, LEVEL, "`skep backup to`");
+  await requirePeers(context);
   const before = await readPresent(context);
   const isMove = before !== undefined && placeHash(before.place) !== placeHash(place);
   if (isMove) say(context, words.moveText(before.place));

@@ -6,7 +6,7 @@ import { hasSteps, planSetup } from "./plan.ts";
 
 function planOf(machines, { cluster, isOpen, probes = [], ...wanted } = {}) {
   const all = [...probesOf(machines, isOpen), ...probes];
-  return planSetup(machines, cluster, all, { version: "0.6.0", ...wanted });
+  return planSetup(machines, cluster, all, { version: "0.7.0", ...wanted });
 }
 const bare = (letters) => [...letters].map((letter) => machine(letter));
 const cabled = (letters) =>
@@ -56,8 +56,8 @@ describe("a new cluster", () => {
       trustedLinks: ["203.0.113.1", "203.0.113.2"],
       warnings: [expect.stringContaining("not encrypted")],
     });
-    expect(planOf(bare("a"), { version: "0.5.0" }).refusals.get("root@a")).toContain(
-      "sets up Skep 0.6.0 or later",
+    expect(planOf(bare("a"), { version: "0.6.0" }).refusals.get("root@a")).toContain(
+      "sets up Skep 0.7.0 or later",
     );
   });
 
@@ -110,8 +110,8 @@ describe("a new cluster", () => {
 
   test("refuses a machine on which an older skepd from npm would go on running", () => {
     const withNpm = (version) => planOf([machine("a", "has other-skepd", `version ${version}`)]);
-    expect(withNpm("0.5.0").refusals.get("root@a")).toContain("npm uninstall");
-    expect(withNpm("0.6.0").refusals.size).toBe(0);
+    expect(withNpm("0.6.0").refusals.get("root@a")).toContain("npm uninstall");
+    expect(withNpm("0.7.0").refusals.size).toBe(0);
   });
 
   test("lets only a manager's login use the socket", () => {
@@ -147,7 +147,7 @@ describe("a closed port", () => {
 });
 
 describe("an existing cluster", () => {
-  const joined = (letter, ...lines) => machine(letter, member(letter), "version 0.6.0", ...lines);
+  const joined = (letter, ...lines) => machine(letter, member(letter), "version 0.7.0", ...lines);
   const managers = (letters, ...rest) =>
     clusterOf(
       [...letters].map((one) => [one, true]),
@@ -166,7 +166,7 @@ describe("an existing cluster", () => {
     "that an interruption has left with %s gets the other managers",
     (done) => {
       const machines = [..."abcd"].map((one) =>
-        done.includes(one) ? joined(one) : machine(one, "version 0.6.0"),
+        done.includes(one) ? joined(one) : machine(one, "version 0.7.0"),
       );
       const plan = planOf(machines, { cluster: managers(done) });
       expect(rolesOf(plan)).toBe("MMMw");
@@ -217,7 +217,7 @@ describe("an existing cluster", () => {
       { cluster: managers("a", { subnets: [parseCidr("203.0.113.0/24")] }) },
       "a network of the cluster",
     ],
-    [{ version: "0.7.0" }, "Run `skep upgrade` first"],
+    [{ version: "0.8.0" }, "Run `skep upgrade` first"],
     [
       { probes: [{ ...closed, from: "root@a", member: {}, to: "root@b" }] },
       "root@a cannot reach 7947/udp",

@@ -32,7 +32,7 @@ const servedByOne = (...Networks: object[]) => ({
 
 function factsOf(given: Partial<Facts> = {}): Facts {
   const { services = [], tasks = [] } = given;
-  const nodes = (given.nodes ?? [a, b, c]).map((node) => ({ SkepVersion: "0.6.0", ...node }));
+  const nodes = (given.nodes ?? [a, b, c]).map((node) => ({ SkepVersion: "0.7.0", ...node }));
   const rest = { problems: [], isSettling: false, atMs: 1_000, http: { Routes: [], Edges: [] } };
   const verdicts = verdictsOf(services, tasks, nodes);
   return {

@@ -1,7 +1,6 @@
 /** Replaces a node: one plan, one question, and then the steps of `skep node add` and `retire`. */
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
-import { withWitness } from "../../../../shared/domain/migration/previous-release.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { isJob } from "../../../api/api-verdict.ts";
@@ -138,8 +137,8 @@ async function findOld(
     throw error;
   };
   const old = oldNamesake(nodes, name) ?? (await getNode(context, name).catch(isGone));
-  if (member === undefined) return old && withWitness(old);
-  if (old !== undefined && old.ID !== member.ID && isMeant(old, name)) return withWitness(old);
+  if (member === undefined) return old;
+  if (old !== undefined && old.ID !== member.ID && isMeant(old, name)) return old;
   const state = `${login} is the node ${nameOf(member)}, and the cluster has no other node ${name}`;
   const next = "`skep status` shows its services";
   say(context, `Nothing to change: ${escapedLine(state)}. ${next}.\n`);
@@ -252,7 +251,7 @@ async function awaitNode(
   until: (node: ApiNode) => boolean,
 ): Promise<void> {
   const deadline = context.now() + ROLE_TIMEOUT_MS;
-  const ask = (): Promise<ApiNode> => getNode(context, id).then(withWitness);
+  const ask = (): Promise<ApiNode> => getNode(context, id);
   const node = await pollPatiently(context, AGAIN, { ask, until, deadline });
   if (until(node)) return;
   const late = `timed out: ${escapedLine(nameOf(node))} ${otherwise}`;

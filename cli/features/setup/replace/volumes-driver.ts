@@ -173,7 +173,7 @@ async function followToSwitch(context: CliContext, { ID }: MoveReport): Promise<
   const move = await pollPatiently(context, AGAIN, {
     ask: () => context.api().call(`${MOVES_PATH}/${ID}`, { signal }),
     until: ({ Step, Error: error }) =>
-      error !== undefined || ["starting", "keeping", "discarding"].includes(Step),
+      error !== undefined || ["starting", "keeping"].includes(Step),
     meanwhile: (now) => show(now.Step, progress.lineOf(now, context.now())),
   }).finally(() => show("", ""));
   if (move.Error !== undefined)

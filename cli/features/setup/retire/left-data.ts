@@ -145,20 +145,15 @@ function anonymousVolumes(
   { ID, Spec }: ApiService,
 ): readonly LeftData[] {
   if (isJob(Spec) || Spec.Labels?.[IMAGE_VOLUMES_LABEL.name] === "discard") return [];
-  const isSingle = isSingleReplica(Spec);
   // The node gives a single replica's volume a home as soon as it holds data.
-  // For 0.6.0: its node does not.
-  if (isSingle && !facts.node.SkepVersion?.startsWith("0.6.")) return [];
+  if (isSingleReplica(Spec)) return [];
   return tasksOn(facts)
     .flatMap((task) => (task.ServiceID === ID && mounts.get(task.ID)) || [])
     .filter(({ Type, Name = "" }) => Type === "volume" && ANONYMOUS.test(Name))
     .filter(({ Name }) => !facts.volumes.some((volume) => volume.Name === Name))
     .map(({ Destination }) => ({
       key: `anonymous ${ID} ${Destination}`,
-      text: [
-        `${Spec.Name} has an anonymous volume at ${Destination}, which ends with its task.`,
-        isSingle ? " Run `skep upgrade` to keep it." : "",
-      ].join(""),
-      isOnlyCopy: isSingle,
+      text: `${Spec.Name} has an anonymous volume at ${Destination}, which ends with its task.`,
+      isOnlyCopy: false,
     }));
 }

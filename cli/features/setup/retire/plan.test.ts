@@ -156,11 +156,6 @@ test.each<[string, Given, string]>([
     { services: db({ Mounts: [{ Type: "bind", Source: "/srv" }] }) },
     "writes to the path /srv",
   ],
-  [
-    "a single replica's anonymous volume on 0.6.0",
-    { node: worker("old", { SkepVersion: "0.6.0" }), mounts: ANONYMOUS },
-    "anonymous volume at /d",
-  ],
 ])("only --abandon-data gives up %s", (_name, given, words) => {
   expect(refusal(given)).toContain(words);
   expect(refusal(given, true)).toBe("");
@@ -183,10 +178,7 @@ test.each<[string, Given]>([
     "the Docker socket",
     { services: db({ Mounts: [{ Type: "bind", Source: "/var/run/docker.sock" }] }) },
   ],
-  [
-    "an anonymous volume without data",
-    { node: worker("old", { SkepVersion: "0.7.0" }), mounts: ANONYMOUS },
-  ],
+  ["an anonymous volume without data", { mounts: ANONYMOUS }],
   [
     "several replicas' anonymous volumes",
     { services: db({}, { Mode: { Replicated: { Replicas: 2 } } }), mounts: ANONYMOUS },
@@ -238,7 +230,7 @@ test("a refusal keeps the commands of its obstacles and of the data that it woul
 
 test("a manager of 0.5.0 can't say what a node has", () => {
   const mixed = facts({ others: [manager("a", { SkepVersion: "0.5.0" })] });
-  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.6.0 first");
+  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.7.0 first");
 });
 
 describe("after the drain", () => {

@@ -9,7 +9,7 @@ export function worker(name: string, more: Partial<ApiNode> = {}): ApiNode {
     Version: { Index: 1 },
     Spec: { Role: "worker", Availability: "active" },
     Description: { Hostname: name },
-    SkepVersion: "0.6.0",
+    SkepVersion: "0.7.0",
     Status: { State: "ready", Addr: "192.0.2.1" },
     ...more,
   };

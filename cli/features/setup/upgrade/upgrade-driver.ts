@@ -25,8 +25,6 @@ import {
   withCluster,
   withNodeMachines,
 } from "./machines-driver.ts";
-import { newTiesText } from "./new-ties.ts";
-import { findNewTies } from "./new-ties-driver.ts";
 import { installationObstacle } from "./outcome.ts";
 import {
   type Cluster,
@@ -133,10 +131,6 @@ async function carryOut(
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));
   say(context, planText({ cluster, version, addresses, backupFile, isAutolocked }));
-  const apiOf = (id: string) => targets.get(id)?.machine.api;
-  const { signal } = context;
-  const ties = await managers.ask((manager) => findNewTies({ manager, apiOf, signal }, cluster));
-  say(context, newTiesText(ties));
   if (options.dryRun) return;
   const count = taken.length === 1 ? "1 node" : `${taken.length} nodes`;
   if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);

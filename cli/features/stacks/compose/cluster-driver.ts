@@ -9,7 +9,6 @@ import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
-import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";
 import { refuseTooOld } from "../../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
@@ -34,7 +33,6 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
   ]);
   refuseTooOld(nodes);
   return {
-    level: managersLevel(nodes),
     nodes: nodes.map(({ Description: { Platform, Resources, Devices } = {} }) => ({
       architecture: Platform?.Architecture ?? "",
       devices: Devices && {

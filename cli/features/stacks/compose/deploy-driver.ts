@@ -9,7 +9,6 @@ import {
   type StackResult,
   type StackSpec,
 } from "../../../../shared/domain/api/stack.ts";
-import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
@@ -248,7 +247,6 @@ async function buildAndDeploy(
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
-    AdoptsLater: true,
     ...(isPlan && cluster.isLimited && { Unbuilt: buildableImages(project) }),
   };
   // These go first, as in a prune, because a new service may take their ports or volumes.
@@ -330,7 +328,7 @@ export function printStackFile(
   isStrict: boolean,
 ): void {
   if (resolved.stored) checkVariables(context, resolved.project.name, resolved.stored);
-  const cluster = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
+  const cluster = { nodes: undefined, running: [] };
   const { remarks } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   report(context, resolved, remarks, isStrict);
   const printed = withoutBuildSecrets(JSON.parse(resolved.printed));

@@ -44,7 +44,7 @@ async function doubts(
   const resolved = { project, warnings, compose, ...onDisk };
   const call = async () => running.Configs.map((Spec) => ({ Spec }));
   const context = { api: () => ({ call }), signal: new AbortController().signal };
-  const cluster = { level: 5, nodes: [], running: running.Services };
+  const cluster = { nodes: [], running: running.Services };
   const texts = await emptiedValueDoubts(context, resolved, convertProject(project).spec, cluster);
   expect(texts.join()).not.toContain("s3cret");
   const found = texts.map((text) => text.replace(/ is not set.* from (.*)\. Set .*/, ": $1"));

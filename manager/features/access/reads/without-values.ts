@@ -43,7 +43,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   }),
   network: (network, copy) => ({ ...network, spec: copy(network.spec, NETWORK_SPEC) }),
   secret: (secret, copy) => ({ ...secret, spec: copy(secret.spec, SECRET_SPEC) }),
-  // No config says whether it is private: 0.6.0 made one of a project's key.pem too.
+  // No config says whether it is private, and an earlier release made one of a key.pem too.
   config: (config, copy) => ({
     ...config,
     spec: copy(config.spec, SECRET_SPEC),

@@ -8,7 +8,7 @@ import { commitEvidence } from "./commits.ts";
 const MANAGERS = ["a", "b", "c"];
 const AT_RISK = { text: expect.stringMatching(/^The quorum is at risk: 2 of 3/) };
 
-async function settledCluster(skepVersion = "0.6.0") {
+async function settledCluster(skepVersion = "0.7.0") {
   const cluster = await ProblemCluster.withManagers();
   await cluster.store.update((tx) => {
     for (const node of [...tx.all("node")]) {

@@ -17,7 +17,7 @@ import { openWays } from "./checks.ts";
 import { isProtected } from "./in-force.ts";
 import { usersProblem } from "./report.ts";
 
-/** A way may close by itself, as when the last task on an older node ends. */
+/** A way may close by itself when a task ends. */
 const RULES_MS = 10_000;
 
 export function siteRuleFindings(scene: Scene): readonly Finding[] {

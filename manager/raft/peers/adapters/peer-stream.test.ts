@@ -66,13 +66,12 @@ describe("a peer stream", () => {
     expect(await over).toMatchObject({ code: "FAILED_PRECONDITION", message: "no ?[31mlonger" });
   });
 
-  test.for([
-    ["its tag", "in other words", { kind: "member-removed" }],
-    ["the words of 0.6.0", "this raft member was removed from the cluster", undefined],
-  ])("tells a removed member by %s", async ([, message, reason]) => {
+  test("tells a removed member by its tag", async () => {
+    const message = "in other words";
+    const reason = { kind: "member-removed" };
     const over = closed(await dial());
     (await peer()).fail(new ClusterError("FAILED_PRECONDITION", message, { reason }));
-    const removed = { code: "FAILED_PRECONDITION", message, reason: { kind: "member-removed" } };
+    const removed = { code: "FAILED_PRECONDITION", message, reason };
     expect(await over).toMatchObject(removed);
   });
 

@@ -10,7 +10,6 @@
 import type { Socket } from "node:net";
 import { skep } from "../../../../proto/messages.ts";
 import { everyField } from "../../../../proto/wire-fields.ts";
-import { peerReasonIn } from "../../../../shared/domain/migration/previous-release.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { ClusterError, isErrorCode, messageOf } from "../../../../shared/util/errors.ts";
 
@@ -291,6 +290,6 @@ function parseError(text: string): ClusterError {
   const printable = message.join(" ").replace(/[^\x20-\x7e]/g, "?");
   const known = isErrorCode(code) ? code : "UNKNOWN";
   const words = printable.slice(0, MAX_ERROR_LENGTH);
-  const reason = kind === REMOVED ? ({ kind } as const) : peerReasonIn(words);
+  const reason = kind === REMOVED ? ({ kind } as const) : undefined;
   return new ClusterError(known, words, { reason });
 }

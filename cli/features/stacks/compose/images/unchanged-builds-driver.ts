@@ -155,11 +155,7 @@ async function registryDigests(
   built: EngineImage,
   ask: Surroundings["askRegistry"],
 ): Promise<ReadonlyMap<string, string | undefined>> {
-  // For 0.6.0: its skepd would copy a base that was built in its engine to all managers.
-  const isBuiltHere = (name: string): boolean =>
-    inputs.bases.some((base) => base.name === name && base.found?.RepoDigests?.length === 0);
-  const names = remoteBases(inputs, built).filter((name) => !isBuiltHere(name));
-  const asked = names.map(async (name) => [name, await ask(name)] as const);
+  const asked = remoteBases(inputs, built).map(async (name) => [name, await ask(name)] as const);
   return new Map(await Promise.all(asked));
 }
 
