@@ -183,6 +183,23 @@ function expectLevel6(tx: ReadTx, name: string): void {
   ]);
 }
 
+/** What `storeLevel7` has made. */
+function expectLevel7(tx: ReadTx, name: string): void {
+  const stack = `${name}-env`;
+  expect(tx.get("stackVariables", stack)).toMatchObject({
+    values: [{ name: "KEY", value: name }],
+    forPreviews: [{ name: "KEY", value: "of previews" }],
+  });
+  expect(tx.by("stackVersion", "stack", stack)).toMatchObject([
+    { variables: { values: [{ name: "KEY" }] } },
+  ]);
+  expect(tx.get("previewSettings", stack)).toMatchObject({ domain: `${name}.preview.test` });
+  expect(tx.get("ownedStack", `${stack}-pr-1`)?.preview).toMatchObject({ parent: stack });
+  expect(tx.by("service", "name", `${stack}_web`)).toMatchObject([
+    { spec: { Labels: { "skep.api": "monitor", "skep.volume": "shared,follow" } } },
+  ]);
+}
+
 describe.each(RELEASES)("the files of version %s", (version) => {
   const level = levelOfRelease(version);
   let folder: string;
@@ -197,6 +214,7 @@ describe.each(RELEASES)("the files of version %s", (version) => {
     if (level >= 4) expectLevel4(tx, name);
     if (level >= 5) expectLevel5(tx, name);
     if (level >= 6) expectLevel6(tx, name);
+    if (level >= 7) expectLevel7(tx, name);
   }
 
   function expectAll(tx: ReadTx): void {
@@ -269,7 +287,7 @@ describe.each(RELEASES)("the files of version %s", (version) => {
   });
 
   // Only the kinds and labels above the base level say which level brought them.
-  if (level < 7) return;
+  if (level < 8) return;
 
   test("the log has every kind and label that this level brought", async () => {
     apply(emptyStore(), (await readRaft(folder)).entries).view((tx) => {

@@ -16,6 +16,7 @@ import { eventually } from "../lib/wait.ts";
 import { storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 import { storeLevel5 } from "./level-5-objects.ts";
 import { storeLevel6 } from "./level-6-objects.ts";
+import { storeLevel7 } from "./level-7-objects.ts";
 
 const WAIT_MS = 30_000;
 
@@ -105,6 +106,7 @@ try {
   if (level >= 4) await createLevel4(cluster, "early");
   if (level >= 5) await storeLevel5(manager, "early");
   if (level >= 6) await storeLevel6(manager, skep, "early");
+  if (level >= 7) await storeLevel7(manager, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
@@ -115,6 +117,7 @@ try {
   if (level >= 4) await createLevel4(cluster, "late");
   if (level >= 5) await storeLevel5(manager, "late");
   if (level >= 6) await storeLevel6(manager, skep, "late");
+  if (level >= 7) await storeLevel7(manager, "late");
   await skepOf(manager, "backup", "create", join(state, "backup"));
   await manager.stop();
   copyFileSync(join(await buildRelease(version), "proto/types.proto"), join(state, "types.proto"));

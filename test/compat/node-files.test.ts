@@ -178,7 +178,8 @@ describe.skipIf(releaseUnavailable(LAST_RELEASE))(`after a rollback, ${LAST_RELE
       const [old, folder] = [filesOf(release), tempFolder()];
       const { state } = await stateIn(old);
       await writeState(folder, state);
-      expect(await released.readState(folder)).toEqual({ kind: "present", state });
+      const options = { stateDir: folder, interfaces: () => [], defaultAdvertiseAddr: "eth0" };
+      expect(await released.readState(options)).toEqual({ kind: "present", state });
 
       // Loading rewrites the file.
       const tasks = await new FileTaskDb(old, logger).load();

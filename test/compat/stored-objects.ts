@@ -2,16 +2,16 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { levelOfVersion } from "../../shared/domain/feature-level.ts";
 import { runCommand } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
 import type { Host } from "../lib/hosts.ts";
-import { buildRelease, type Release } from "../lib/release.ts";
+import { buildRelease, levelOfRelease, type Release } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 import { readLevel4, storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 import { readLevel5, storeLevel5 } from "./level-5-objects.ts";
 import { readLevel6, storeLevel6 } from "./level-6-objects.ts";
+import { readLevel7, storeLevel7 } from "./level-7-objects.ts";
 
 export const BOUND_MS = 20_000;
 
@@ -98,10 +98,11 @@ async function storeReceiver(manager: Host): Promise<void> {
   await manager.api("/skep/v1/receivers", { method: "POST", body });
 }
 
-export const hasLevel3 = (release: Release): boolean => levelOfVersion(release) >= 3;
-const hasLevel4 = (release: Release): boolean => levelOfVersion(release) >= 4;
-const hasLevel5 = (release: Release): boolean => levelOfVersion(release) >= 5;
-const hasLevel6 = (release: Release): boolean => levelOfVersion(release) >= 6;
+export const hasLevel3 = (release: Release): boolean => levelOfRelease(release) >= 3;
+const hasLevel4 = (release: Release): boolean => levelOfRelease(release) >= 4;
+const hasLevel5 = (release: Release): boolean => levelOfRelease(release) >= 5;
+const hasLevel6 = (release: Release): boolean => levelOfRelease(release) >= 6;
+const hasLevel7 = (release: Release): boolean => levelOfRelease(release) >= 7;
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
@@ -193,6 +194,7 @@ async function storeSince040(release: Release, manager: Host, name: string): Pro
   ]);
   if (hasLevel5(release)) await storeLevel5(manager, name);
   if (hasLevel6(release)) await storeLevel6(manager, skep, name);
+  if (hasLevel7(release)) await storeLevel7(manager, name);
 }
 
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
@@ -276,6 +278,7 @@ export async function readObjects(
     ...(hasLevel4(release) && (await readLevel4(manager))),
     ...(hasLevel5(release) && (await readLevel5(manager))),
     ...(hasLevel6(release) && (await readLevel6(manager))),
+    ...(hasLevel7(release) && (await readLevel7(manager))),
   };
 }
 

@@ -12,28 +12,4 @@ export interface Correction {
   readonly reason: string;
 }
 
-export const CORRECTIONS: readonly Correction[] = [
-  {
-    command: "PASSWORD=one DATA=data2 skep up",
-    results: ["exit 0", "exit 1"],
-    reason: "a script is refused a deploy that leaves a service's data behind",
-  },
-  {
-    command: "CI=true skep up",
-    results: ["exit 0", "exit 1"],
-    reason: "a script is refused a deploy that empties a running password",
-  },
-  {
-    command: 'skep service restart "$NAME"',
-    results: ["exit 0", "exit 1"],
-    reason: "a script is refused a restart that loses the anonymous volumes of several replicas",
-  },
-  ...["skep down --volumes --yes", "PASSWORD=one skep down --volumes --yes"].map(
-    (command): Correction => ({
-      command,
-      results: ["exit 0", "exit 1"],
-      onlyWith: "old-cli",
-      reason: "the release's CLI can't confirm the deletion of an only copy",
-    }),
-  ),
-];
+export const CORRECTIONS: readonly Correction[] = [];
