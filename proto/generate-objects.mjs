@@ -191,7 +191,8 @@ function writeImports(fields) {
     [/^(NodeReason|Sickness)$/, "../nodes/node-reason.ts"],
     [/^(UpdateReason|RevisionOrigin)$/, "../specs/update-reason.ts"],
     [/^Dependencies$/, "../labels/start-condition.ts"],
-    [/^StackVersionOrigin$/, "../api/stack.ts"],
+    [/^BindAddress$/, "../network/bind-address.ts"],
+    [/^(StackVersionOrigin|ProjectSource)$/, "../api/stack.ts"],
     [/^VariableUses$/, "../api/stack-variables.ts"],
     [/./, "../objects.ts"],
   ];

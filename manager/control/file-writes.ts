@@ -12,7 +12,6 @@ import { sh } from "../../shared/util/command-line.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
 import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
 import type { UpdateRequest } from "../api/requests.ts";
-import { markedAsRotated } from "../protections/rotated-secrets.ts";
 import { versionsOf } from "../store/data-versions.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
@@ -122,7 +121,7 @@ export function updateFile(
   addVersion(
     tx,
     kind,
-    kind === "secret" && replaceData ? { ...old, spec: markedAsRotated(old.spec) } : old,
+    kind === "secret" && replaceData ? { ...old, isRotated: true } : old,
     { spec: labelled, data },
     next,
     replaceData ? ROLLOUT_DELAY_MS : DEPLOY_DELAY_MS,

@@ -21,6 +21,7 @@ import { parseConstraints } from "../../shared/domain/specs/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { fromSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import { checkLabels, conform, refuse, refusePart, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";
@@ -49,7 +50,7 @@ export function parseServiceSpec(
   labels: readonly Label[],
   stored: ServiceSpec = {},
 ): ServiceSpec {
-  const typed = conform(document, SERVICE_SPEC, "");
+  const typed = fromSharedHomeLabel(conform(document, SERVICE_SPEC, ""));
   checkDnsName(typed.Name, stackOrRunsStack(typed) ?? stackOrRunsStack(stored));
   checkLabels(typed.Labels, "Labels");
   const spec = withFollowingEntries(respellLabels(typed, labels, stored), stored);

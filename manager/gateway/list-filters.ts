@@ -1,9 +1,11 @@
 /** Filters lists. Values of one filter are alternatives; several filters must all match. */
+
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts";
+import { toSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import { type Filters, refuse } from "../../shared/node/docker-query.ts";
 import { hasAllLabels } from "../../shared/node/prune-filter.ts";
 
@@ -92,7 +94,7 @@ export function serviceMatches(filters: Filters, service: Service): boolean {
   return (
     anyPrefix(filters, "id", service.id) &&
     anyPrefix(filters, "name", service.spec.Name ?? "") &&
-    allLabels(filters, "label", service.spec.Labels) &&
+    allLabels(filters, "label", toSharedHomeLabel(service.spec).Labels) &&
     anyWord(filters, "mode", modeName(service)) &&
     runsContainers(filters)
   );

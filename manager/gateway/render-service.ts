@@ -10,6 +10,7 @@ import {
 } from "../../shared/domain/spec.ts";
 import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import { defaultOrderOf } from "../../shared/domain/specs/update-order.ts";
+import { toSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import { shownSpec } from "../../shared/features/autoscale/count.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
@@ -42,7 +43,8 @@ export function renderService(
   };
 }
 
-export function renderServiceSpec(spec: ServiceSpec): object {
+export function renderServiceSpec(stored: ServiceSpec): object {
+  const spec = toSharedHomeLabel(stored);
   return {
     ...spec,
     Name: spec.Name ?? "",

@@ -3,8 +3,6 @@
 import type { ClusterInfo } from "../../shared/contract/cluster.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import { withLabels } from "../../shared/domain/specs/spec-labels.ts";
-import { CLAIMS_LABEL } from "../../shared/domain/swarm-spec.ts";
 import { renderMeta, toBase64 } from "../api/json.ts";
 import type { IssuerInfo } from "../api/ports.ts";
 
@@ -56,7 +54,7 @@ export function renderSwarmSpec(spec: SwarmSpec): SwarmSpec {
   return {
     ...spec,
     Name: spec.Name ?? "default",
-    Labels: withLabels(spec, { [CLAIMS_LABEL]: undefined }).Labels ?? {},
+    Labels: spec.Labels ?? {},
     Orchestration: { TaskHistoryRetentionLimit: DEFAULTS.taskHistory, ...spec.Orchestration },
     Raft: {
       SnapshotInterval: DEFAULTS.snapshotInterval,

@@ -3,7 +3,6 @@
 import { BUILD_RECORD_LABEL, IMAGE_ID_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { keepUnchanged } from "../../shared/domain/specs/same-spec.ts";
-import { SHARED_HOME_LABEL } from "../../shared/domain/volumes/shared-home.ts";
 import { type Change, changesBetween } from "../../shared/util/changes.ts";
 import { deepEqual } from "./dirty.ts";
 
@@ -23,12 +22,12 @@ function isSame({ name, from, to }: Change<unknown>): boolean {
   return deepEqual({ [name]: from }, { [name]: to });
 }
 
-/** Skep describes a built image and a shared home in labels, which nobody has changed as labels. */
-function flat({ TaskTemplate: template, Mode: mode, ...spec }: ServiceSpec): Fields {
+/** Leaves out what Skep derives, and nobody has changed: a built image's labels and `SharesHome`. */
+function flat({ TaskTemplate: template, Mode: mode, SharesHome, ...spec }: ServiceSpec): Fields {
   const { ContainerSpec: container, ...task } = template ?? {};
   const { Labels: containerLabels, Image: image, ...fields } = container ?? {};
   const { [IMAGE_ID_LABEL]: imageId, ...ContainerLabels } = containerLabels ?? {};
-  const { [BUILD_RECORD_LABEL]: _, [SHARED_HOME_LABEL]: _shared, ...Labels } = spec.Labels ?? {};
+  const { [BUILD_RECORD_LABEL]: _, ...Labels } = spec.Labels ?? {};
   const Replicas = mode?.Replicated && (mode.Replicated.Replicas ?? DEFAULTS.replicated.Replicas);
   const Image = image?.replace(/@sha256:.*/, "");
   const content = image?.slice(Image?.length) || imageId;

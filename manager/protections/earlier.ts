@@ -2,11 +2,10 @@
 
 import { type LimitedPorts, numberOf } from "../../shared/domain/network/limited-ports.ts";
 import { mappingOf } from "../../shared/domain/network/port-bindings.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { PortClaim, RouteClaim, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import type { PortClaim, RouteClaim } from "./claims.ts";
 import {
   claimOf,
   claimsAfter,

@@ -4,13 +4,13 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { limitedPortsOf, numberOf, targetOf } from "../../shared/domain/network/limited-ports.ts";
 import { mappingOf } from "../../shared/domain/network/port-bindings.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { Claims, PortClaim, RouteClaim, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { routesOf } from "../../shared/features/sites/labels.ts";
 import { placeOf, waysTo } from "../../shared/features/sites/route-text.ts";
 import { isPrivateSite, RULE_LABELS } from "../../shared/features/sites/rule-labels.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import { type Claims, claimsIn, type PortClaim, type RouteClaim, storeClaims } from "./claims.ts";
+import { claimsIn, storeClaims } from "./claims.ts";
 
 export interface ServiceChange {
   readonly before: Service | undefined;

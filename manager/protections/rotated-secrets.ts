@@ -5,6 +5,7 @@
 
 import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { hasUnmarkedRotation } from "../../shared/domain/migration/secrets.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
 import type { SecretSpec, ServiceSpec } from "../../shared/domain/spec.ts";
 import { sh } from "../../shared/util/command-line.ts";
@@ -14,38 +15,16 @@ import { isOneOffJob } from "../orchestrator/policy.ts";
 import { versionsOf } from "../store/data-versions.ts";
 import type { ReadTx } from "../store/types.ts";
 
-/** Marks the version that `skep secret set` has replaced. A new field would end the way back to 0.6.0. */
-export const ROTATED_LABEL = "skep.rotated";
-
-export function markedAsRotated(spec: SecretSpec): SecretSpec {
-  return { ...spec, Labels: { ...spec.Labels, [ROTATED_LABEL]: "true" } };
-}
-
-export function withoutRotationMark(spec: SecretSpec): SecretSpec {
-  const { [ROTATED_LABEL]: mark, ...Labels } = spec.Labels ?? {};
-  return mark === undefined ? spec : { ...spec, Labels };
-}
-
 /** No deploy can replace a secret outside a stack, so such a secret needs no mark. */
 function isRotated(tx: ReadTx, secret: Secret): boolean {
   const { Labels = {} } = secret.spec;
   if (secret.replacedBy === undefined) return false;
-  return ROTATED_LABEL in Labels || !(STACK_LABEL in Labels) || hasEndedInRollout(tx, secret);
-}
-
-/**
- * For 0.6.0: its `skep secret set` left no mark. But only then did the leader give the stack's own
- * services the new data as `new-files`, in the write that last changed the replaced version.
- */
-function hasEndedInRollout(tx: ReadTx, { replacedBy = "", meta, spec }: Secret): boolean {
-  const users = versionsOf(tx, "secret", spec.Name ?? "").flatMap(({ id }) =>
-    tx.by("service", "secret", id),
-  );
-  return users
-    .filter((service) => service.spec.Labels?.[STACK_LABEL] === spec.Labels?.[STACK_LABEL])
-    .flatMap(({ id }) => tx.by("specRevision", "service", id))
-    .filter((one) => one.origin === "new-files" && one.meta.versionIndex === meta.versionIndex)
-    .some((revision) => secretIds(revision.spec).includes(replacedBy));
+  if (secret.isRotated || !(STACK_LABEL in Labels)) return true;
+  const revisions = versionsOf(tx, "secret", secret.spec.Name ?? "")
+    .flatMap(({ id }) => tx.by("service", "secret", id))
+    .filter((user) => user.spec.Labels?.[STACK_LABEL] === Labels[STACK_LABEL])
+    .flatMap(({ id }) => tx.by("specRevision", "service", id));
+  return hasUnmarkedRotation(secret, revisions);
 }
 
 /** Returns the id of the version that the last rotation has made, if the secret had these data before it. */

@@ -112,12 +112,11 @@ test("a removed site comes back only with its password, or with off", async () =
 
 describe("a protected path", () => {
   test("stays closed without its service, until its claim is dropped", async () => {
-    const { up, ok, closedPlaces, store } = await clientsForTest();
+    const { up, ok, closedPlaces } = await clientsForTest();
     await up([site("web"), admin()]);
     expect(closedPlaces()).toEqual([]);
     await up([site("web")]);
     expect(closedPlaces()).toEqual(["shop.test/admin"]);
-    expect(store.view((tx) => tx.level)).toBeLessThan(7);
     expect(await ok("GET", "/skep/v1/http")).toMatchObject({
       Claims: [{ Place: "shop.test/admin", Service: "shop_admin", Rules: [AUTH] }],
       Warnings: expect.arrayContaining([expect.stringContaining("claim rm shop.test/admin")]),
@@ -171,6 +170,21 @@ describe("a protected path", () => {
     const { Version, Spec } = await ok("GET", "/swarm");
     expect(Spec.Labels).toEqual({});
     await ok("POST", `/swarm/update?version=${Version.Index}`, { ...Spec, Labels: { a: "b" } });
+    expect(closedPlaces()).toEqual(["shop.test/admin"]);
+  });
+
+  test("keeps its claim if a client sends the label in which 0.7.0 stored claims", async () => {
+    const { up, ok, closedPlaces } = await clientsForTest();
+    const update = async () => {
+      const { Version, Spec } = await ok("GET", "/swarm");
+      const Labels = { "skep.claims": JSON.stringify({ routes: [{ place: "shop.test/other" }] }) };
+      await ok("POST", `/swarm/update?version=${Version.Index}`, { ...Spec, Labels });
+    };
+    await up([site("web"), admin()]);
+    await update();
+    expect(closedPlaces()).toEqual([]);
+    await up([site("web")]);
+    await update();
     expect(closedPlaces()).toEqual(["shop.test/admin"]);
   });
 });

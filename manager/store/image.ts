@@ -8,6 +8,7 @@ import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { needsLevel } from "./entry-form.ts";
 import { asStored } from "./migrated.ts";
+import { storable } from "./previous-release.ts";
 import { decodeStoreObject, encodeStoreObject, type Row, TABLE_NAMES } from "./schema.ts";
 import { State } from "./state.ts";
 import type { FrozenTx } from "./types.ts";
@@ -23,7 +24,7 @@ export function* imageChunks(frozen: FrozenTx): Iterable<Uint8Array> {
   let frame: skep.v1.StoreObject.$Properties[] = [];
   for (const table of TABLE_NAMES) {
     for (const object of frozen.all(table)) {
-      frame.push(encodeStoreObject(table, asStored(object)));
+      frame.push(encodeStoreObject(table, storable(table, asStored(object), frozen.level)));
       if (frame.length < OBJECTS_A_FRAME) continue;
       yield encodeFrame(frame);
       frame = [];

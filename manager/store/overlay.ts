@@ -16,6 +16,7 @@ import { aboveLevel } from "./cluster-level.ts";
 import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
 import { asStored } from "./migrated.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
+import { storable } from "./previous-release.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -193,8 +194,7 @@ export class OverlayTx implements WriteTx {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
     const created = withMeta<T>(table, object, this.#meta(this.#nowMs));
-    this.#admit(table, undefined, created);
-    this.#entry.add({ create: encodeStoreObject(table, created) });
+    this.#entry.add({ create: encodeStoreObject(table, this.#admit(table, undefined, created)) });
     this.#write(table, object.id, created, 1);
   }
 
@@ -207,8 +207,7 @@ export class OverlayTx implements WriteTx {
       });
     }
     const after = withMeta<T>(table, object, this.#meta(before.meta.createdMs));
-    this.#admit(table, before, after);
-    this.#entry.add(encodeUpdate(table, before, after));
+    this.#entry.add(encodeUpdate(table, before, this.#admit(table, before, after)));
     this.#write(table, object.id, after, 0);
   }
 
@@ -222,10 +221,16 @@ export class OverlayTx implements WriteTx {
     this.#level = FEATURE_LEVEL;
   }
 
-  /** Throws if the write needs a higher level than the cluster has. */
-  #admit<T extends TableName>(table: T, before: Tables[T] | undefined, after: Tables[T]): void {
-    const feature = newFeature(this.#features[table], before, after, this.#level);
+  /** Throws if the write needs a higher level than the cluster has. Returns what the log gets. */
+  #admit<T extends TableName>(
+    table: T,
+    before: Tables[T] | undefined,
+    after: Tables[T],
+  ): Tables[T] {
+    const stored = storable(table, after, this.#level);
+    const feature = newFeature(this.#features[table], before, stored, this.#level);
     if (feature !== undefined) throw aboveLevel(this, feature);
+    return stored;
   }
 
   rewrite(table: TableName, id: string): void {
@@ -235,7 +240,8 @@ export class OverlayTx implements WriteTx {
       return;
     }
     const meta = { ...object.meta, versionIndex: this.#nextPendingVersion() };
-    this.#entry.add({ update: encodeStoreObject(table, withMeta(table, asStored(object), meta)) });
+    const stored = storable(table, asStored(object), this.#level);
+    this.#entry.add({ update: encodeStoreObject(table, withMeta(table, stored, meta)) });
     this.#write(table, id, withMeta(table, object, meta), 0);
   }
 

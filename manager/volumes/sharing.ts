@@ -1,6 +1,6 @@
 /**
  * Decides whether a service's replicas share its named volumes on their home, or each use their
- * node's own. Every write of a spec asks, and stores the answer in the spec (`sharesHome`). So a
+ * node's own. Every write of a spec asks, and stores the answer in the spec (`SharesHome`). So a
  * service that nobody writes stays as it is, also through an upgrade.
  */
 
@@ -33,7 +33,7 @@ import type { ReadTx } from "../store/types.ts";
 import { binds, isAt, isTiedVolume } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
-import { hasRunAway, hasSeveralWriters, isUntied, tellsWriters } from "./mounts/records.ts";
+import { hasRunAway, hasSeveralWriters, isUntied } from "./mounts/records.ts";
 import { hadOneWriter, volumeHomeOf } from "./mounts/replica-writers.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
@@ -212,7 +212,7 @@ function standingOf(
 /** A record that doesn't tell its writers notes no split, so only other nodes' volumes show one. */
 function maySplitUnnoted(tx: ReadTx, name: string, records: readonly MountRecord[]): boolean {
   const kept = records.filter(({ state }) => state === "kept");
-  if (kept.length === 0 || kept.some(tellsWriters)) return false;
+  if (kept.length === 0 || kept.some(({ writers }) => writers !== undefined)) return false;
   return tx
     .by("volumeCopy", "volume", name)
     .some(({ role, transferId, size }) => role === "other" && !transferId && size?.files !== 0);

@@ -1920,6 +1920,8 @@ export namespace skep {
 
             version: number;
 
+            isRotated: boolean;
+
             owner: string;
 
             static encode(message: skep.v1.Secret.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -1944,6 +1946,8 @@ export namespace skep {
                 rolloutAtMs?: (number|null);
 
                 version?: (number|null);
+
+                isRotated?: (boolean|null);
 
                 owner?: (string|null);
 
@@ -2708,6 +2712,10 @@ export namespace skep {
 
             otherNames: string[];
 
+            writers: string;
+
+            isPinned: boolean;
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2754,6 +2762,10 @@ export namespace skep {
                 owner?: (string|null);
 
                 otherNames?: (string[]|null);
+
+                writers?: (string|null);
+
+                isPinned?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3528,6 +3540,8 @@ export namespace skep {
 
             kept: string[];
 
+            sourceJson: Uint8Array;
+
             static encode(message: skep.v1.StackCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StackCommand & skep.v1.StackCommand.$Shape;
@@ -3558,6 +3572,8 @@ export namespace skep {
                 prunes?: (boolean|null);
 
                 kept?: (string[]|null);
+
+                sourceJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -4380,6 +4396,8 @@ export namespace skep {
 
             accessPort?: (skep.v1.AccessPort.$Properties|null);
 
+            claims?: (skep.v1.Claims.$Properties|null);
+
             static encode(message: skep.v1.Cluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Cluster & skep.v1.Cluster.$Shape;
@@ -4443,10 +4461,124 @@ export namespace skep {
 
                 accessPort?: (skep.v1.AccessPort.$Properties|null);
 
+                claims?: (skep.v1.Claims.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        interface IClaims extends skep.v1.Claims.$Properties {
+        }
+
+        class Claims {
+
+            constructor(properties?: skep.v1.Claims.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            routes: skep.v1.RouteClaim.$Properties[];
+
+            ports: skep.v1.PortClaim.$Properties[];
+
+            static encode(message: skep.v1.Claims.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Claims & skep.v1.Claims.$Shape;
+        }
+
+        namespace Claims {
+
+            interface $Properties {
+
+                routes?: (skep.v1.RouteClaim.$Properties[]|null);
+
+                ports?: (skep.v1.PortClaim.$Properties[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Claims.$Properties;
+        }
+
+        interface IRouteClaim extends skep.v1.RouteClaim.$Properties {
+        }
+
+        class RouteClaim {
+
+            constructor(properties?: skep.v1.RouteClaim.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            place: string;
+
+            rules: string[];
+
+            service: string;
+
+            owner: string;
+
+            static encode(message: skep.v1.RouteClaim.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RouteClaim & skep.v1.RouteClaim.$Shape;
+        }
+
+        namespace RouteClaim {
+
+            interface $Properties {
+
+                place?: (string|null);
+
+                rules?: (string[]|null);
+
+                service?: (string|null);
+
+                owner?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.RouteClaim.$Properties;
+        }
+
+        interface IPortClaim extends skep.v1.PortClaim.$Properties {
+        }
+
+        class PortClaim {
+
+            constructor(properties?: skep.v1.PortClaim.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            mapping: string;
+
+            addresses: string[];
+
+            service: string;
+
+            stack: string;
+
+            static encode(message: skep.v1.PortClaim.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PortClaim & skep.v1.PortClaim.$Shape;
+        }
+
+        namespace PortClaim {
+
+            interface $Properties {
+
+                mapping?: (string|null);
+
+                addresses?: (string[]|null);
+
+                service?: (string|null);
+
+                stack?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.PortClaim.$Properties;
         }
 
         interface IHttpTrust extends skep.v1.HttpTrust.$Properties {

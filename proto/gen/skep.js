@@ -5849,6 +5849,8 @@ export const skep = $root.skep = (() => {
 
             Secret.prototype.version = 0;
 
+            Secret.prototype.isRotated = false;
+
             Secret.prototype.owner = "";
 
             Secret.encode = function (message, writer, _depth) {
@@ -5872,6 +5874,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.rolloutAtMs);
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.version);
+                if (message.isRotated != null && $Object.hasOwnProperty.call(message, "isRotated") && message.isRotated !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.isRotated);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5965,6 +5969,15 @@ export const skep = $root.skep = (() => {
                                 message.version = value;
                             else
                                 delete message.version;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRotated = value;
+                            else
+                                delete message.isRotated;
                             continue;
                         }
                     case 90: {
@@ -8202,6 +8215,10 @@ export const skep = $root.skep = (() => {
 
             MountRecord.prototype.otherNames = $util.emptyArray;
 
+            MountRecord.prototype.writers = "";
+
+            MountRecord.prototype.isPinned = false;
+
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -8250,6 +8267,10 @@ export const skep = $root.skep = (() => {
                 if (message.otherNames != null && message.otherNames.length)
                     for (let i = 0; i < message.otherNames.length; ++i)
                         writer.uint32(/* id 19, wireType 2 =*/154).string(message.otherNames[i]);
+                if (message.writers != null && $Object.hasOwnProperty.call(message, "writers") && message.writers !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.writers);
+                if (message.isPinned != null && $Object.hasOwnProperty.call(message, "isPinned") && message.isPinned !== false)
+                    writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isPinned);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8443,6 +8464,24 @@ export const skep = $root.skep = (() => {
                             if (!(message.otherNames && message.otherNames.length))
                                 message.otherNames = [];
                             message.otherNames.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.writers = value;
+                            else
+                                delete message.writers;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isPinned = value;
+                            else
+                                delete message.isPinned;
                             continue;
                         }
                     }
@@ -10732,6 +10771,8 @@ export const skep = $root.skep = (() => {
 
             StackCommand.prototype.kept = $util.emptyArray;
 
+            StackCommand.prototype.sourceJson = $util.newBuffer([]);
+
             StackCommand.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -10763,6 +10804,8 @@ export const skep = $root.skep = (() => {
                 if (message.kept != null && message.kept.length)
                     for (let i = 0; i < message.kept.length; ++i)
                         writer.uint32(/* id 11, wireType 2 =*/90).string(message.kept[i]);
+                if (message.sourceJson != null && $Object.hasOwnProperty.call(message, "sourceJson") && message.sourceJson.length)
+                    writer.uint32(/* id 12, wireType 2 =*/98).bytes(message.sourceJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10888,6 +10931,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.kept && message.kept.length))
                                 message.kept = [];
                             message.kept.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.sourceJson = value;
+                            else
+                                delete message.sourceJson;
                             continue;
                         }
                     }
@@ -13237,6 +13289,8 @@ export const skep = $root.skep = (() => {
 
             Cluster.prototype.accessPort = null;
 
+            Cluster.prototype.claims = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -13313,6 +13367,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.AccessCa.encode(message.accessCa, writer.uint32(/* id 110, wireType 2 =*/882).fork(), _depth + 1).ldelim();
                 if (message.accessPort != null && $Object.hasOwnProperty.call(message, "accessPort"))
                     $root.skep.v1.AccessPort.encode(message.accessPort, writer.uint32(/* id 111, wireType 2 =*/890).fork(), _depth + 1).ldelim();
+                if (message.claims != null && $Object.hasOwnProperty.call(message, "claims"))
+                    $root.skep.v1.Claims.encode(message.claims, writer.uint32(/* id 120, wireType 2 =*/962).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13554,6 +13610,12 @@ export const skep = $root.skep = (() => {
                             message.accessPort = $root.skep.v1.AccessPort.decode(reader, reader.size(), $undefined, _depth + 1, message.accessPort);
                             continue;
                         }
+                    case 120: {
+                            if (wireType !== 2)
+                                break;
+                            message.claims = $root.skep.v1.Claims.decode(reader, reader.size(), $undefined, _depth + 1, message.claims);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -13572,6 +13634,347 @@ export const skep = $root.skep = (() => {
             };
 
             return Cluster;
+        })();
+
+        v1.Claims = (function() {
+
+            const Claims = function (properties) {
+                this.routes = [];
+                this.ports = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Claims.prototype.routes = $util.emptyArray;
+
+            Claims.prototype.ports = $util.emptyArray;
+
+            Claims.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.routes != null && message.routes.length)
+                    for (let i = 0; i < message.routes.length; ++i)
+                        $root.skep.v1.RouteClaim.encode(message.routes[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.ports != null && message.ports.length)
+                    for (let i = 0; i < message.ports.length; ++i)
+                        $root.skep.v1.PortClaim.encode(message.ports[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Claims.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Claims();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.routes && message.routes.length))
+                                message.routes = [];
+                            message.routes.push($root.skep.v1.RouteClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ports && message.ports.length))
+                                message.ports = [];
+                            message.ports.push($root.skep.v1.PortClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Claims;
+        })();
+
+        v1.RouteClaim = (function() {
+
+            const RouteClaim = function (properties) {
+                this.rules = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RouteClaim.prototype.place = "";
+
+            RouteClaim.prototype.rules = $util.emptyArray;
+
+            RouteClaim.prototype.service = "";
+
+            RouteClaim.prototype.owner = "";
+
+            RouteClaim.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.place);
+                if (message.rules != null && message.rules.length)
+                    for (let i = 0; i < message.rules.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.rules[i]);
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.service);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.owner);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RouteClaim.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RouteClaim();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rules && message.rules.length))
+                                message.rules = [];
+                            message.rules.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.owner = value;
+                            else
+                                delete message.owner;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RouteClaim;
+        })();
+
+        v1.PortClaim = (function() {
+
+            const PortClaim = function (properties) {
+                this.addresses = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PortClaim.prototype.mapping = "";
+
+            PortClaim.prototype.addresses = $util.emptyArray;
+
+            PortClaim.prototype.service = "";
+
+            PortClaim.prototype.stack = "";
+
+            PortClaim.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.mapping != null && $Object.hasOwnProperty.call(message, "mapping") && message.mapping !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.mapping);
+                if (message.addresses != null && message.addresses.length)
+                    for (let i = 0; i < message.addresses.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.addresses[i]);
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.service);
+                if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.stack);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PortClaim.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PortClaim();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.mapping = value;
+                            else
+                                delete message.mapping;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.addresses && message.addresses.length))
+                                message.addresses = [];
+                            message.addresses.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stack = value;
+                            else
+                                delete message.stack;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PortClaim;
         })();
 
         v1.HttpTrust = (function() {

@@ -26,6 +26,7 @@ export type {
   CheckResult,
   ChosenCopy,
   ChosenMove,
+  Claims,
   Cluster,
   ClusterBackup,
   Config,
@@ -69,6 +70,7 @@ export type {
   OwnedVolume,
   PendingMessage,
   Port,
+  PortClaim,
   Preview,
   PreviewSettings,
   PreviewVolume,
@@ -77,6 +79,7 @@ export type {
   Repository,
   Resources,
   RootCa,
+  RouteClaim,
   Scale,
   Secret,
   Service,
@@ -148,6 +151,7 @@ export type CopyFate = "delete" | "set-aside";
  */
 export type MountState =
   "kept" | "left" | "unseen" | "split" | "spread" | "forgotten" | "released" | "awaiting";
+export type Writers = "one" | "several";
 
 export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
 export type MigrationStage = (typeof MIGRATION_STAGES)[number];

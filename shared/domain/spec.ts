@@ -6,6 +6,7 @@
  */
 import {
   anything,
+  atLevel,
   base64,
   boolean,
   choice,
@@ -248,6 +249,8 @@ const SERVICE = object({
   RollbackConfig: withDefault(UPDATE, ONE_AT_A_TIME),
   Networks: list(NETWORK_ATTACHMENT),
   EndpointSpec: ENDPOINT,
+  // The leader sets it, whatever a client sends. See manager/volumes/sharing.ts.
+  SharesHome: atLevel(8, boolean),
 });
 
 const NODE = object({

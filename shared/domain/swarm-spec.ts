@@ -1,14 +1,13 @@
 /** Merges SwarmSpecs. As in Swarm, missing fields keep their value, except for plain switches. */
 
 import { checkLabels, conform, refuse, show } from "../util/document.ts";
+import { CLAIMS_LABEL } from "./migration/disguises.ts";
 import { SWARM_SPEC, type SwarmSpec } from "./spec.ts";
 import { checkLogLimit } from "./specs/log-limit.ts";
 import { withLabels } from "./specs/spec-labels.ts";
 
 const HOUR_NS = 3_600_000_000_000;
 export const CLUSTER_NAME = "default";
-/** Only the leader writes this label: see manager/protections/claims.ts. */
-export const CLAIMS_LABEL = "skep.claims";
 
 export function parseSwarmSpec(document: unknown): SwarmSpec {
   const spec = conform(document, SWARM_SPEC, "");
@@ -82,7 +81,8 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     ...(isPortOpen === true && { MetricsPort: { Open: true } }),
     ...(isCareful === true && { ClientDefaults: { Careful: true } }),
     Name: CLUSTER_NAME,
-    Labels: withLabels({ Labels }, { [CLAIMS_LABEL]: current.Labels?.[CLAIMS_LABEL] }).Labels,
+    // The store would read that label as the cluster's claims.
+    Labels: withLabels({ Labels }, { [CLAIMS_LABEL]: undefined }).Labels,
     Orchestration: { ...current.Orchestration, ...wanted.Orchestration },
     Raft: { ...current.Raft, ...given(wanted.Raft) },
     Dispatcher: { ...current.Dispatcher, ...given(wanted.Dispatcher) },

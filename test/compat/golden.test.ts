@@ -198,6 +198,9 @@ function expectLevel7(tx: ReadTx, name: string): void {
   expect(tx.by("service", "name", `${stack}_web`)).toMatchObject([
     { spec: { Labels: { "skep.api": "monitor", "skep.volume": "shared,follow" } } },
   ]);
+  const records = tx.by("mountRecord", "storage", `${name}-left_data`);
+  expect(records).toMatchObject([{ writers: "one" }]);
+  expect(records[0]).not.toHaveProperty("otherNames");
 }
 
 describe.each(RELEASES)("the files of version %s", (version) => {

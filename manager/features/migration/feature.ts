@@ -1,6 +1,7 @@
 /** Holds the services that `skep migrate` imports from a Docker Swarm, and releases them. */
 
 import { withKeptMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
+import { toSharedHomeLabel } from "../../../shared/domain/volumes/shared-home.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -24,7 +25,7 @@ const listMigrating: HandlerOf<"GET /skep/v1/migration/services"> = (request, po
                 ID: id,
                 Name: spec.Name ?? id,
                 Version: meta.versionIndex,
-                Spec: spec,
+                Spec: toSharedHomeLabel(spec),
                 Migration: migration,
               },
             ]

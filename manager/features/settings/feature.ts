@@ -1,5 +1,6 @@
 /** Words a service's spec for people. README.md has the picture. */
 
+import { toSharedHomeLabel } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { type HandlerOf, idOf, json, read } from "../../api/route.ts";
@@ -8,7 +9,7 @@ import { settingsOf } from "./settings.ts";
 
 const listSettings: HandlerOf<"GET /skep/v1/services/:id/settings"> = (request, ports) =>
   read(ports, request.signal, (tx) =>
-    json(settingsOf(lookUp(tx, "service", idOf(request)).spec, namesIn(tx))),
+    json(settingsOf(toSharedHomeLabel(lookUp(tx, "service", idOf(request)).spec), namesIn(tx))),
   );
 
 export const SETTINGS: ManagerFeature = {

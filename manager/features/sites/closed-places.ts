@@ -1,5 +1,6 @@
 /** Keeps a protected path from falling to another route of its host while its own service is away. */
 
+import type { RouteClaim } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { parseHostName } from "../../../shared/features/sites/host-name.ts";
@@ -11,7 +12,7 @@ import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { claimsIn, type RouteClaim } from "../../protections/claims.ts";
+import { claimsIn } from "../../protections/claims.ts";
 import { routedPlacesOf } from "../../protections/next-claims.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";

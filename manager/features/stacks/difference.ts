@@ -4,7 +4,6 @@ import { compareSettings } from "../../../shared/domain/api/compare-settings.ts"
 import type { ServiceDifference, Setting } from "../../../shared/domain/api/settings-report.ts";
 import { BUILD_RECORD_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
-import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { namesIn } from "../settings/names.ts";
@@ -38,8 +37,8 @@ export function differenceOf(
     .filter(({ Action, Changes }) => Action !== "change" || Changes.length > 0);
 }
 
-/** Skep derives these labels, so they would repeat a change of the image or the replicas. */
-const DERIVED_LABELS = ["com.docker.stack.image", BUILD_RECORD_LABEL, SHARED_HOME_LABEL];
+/** Skep derives these labels, so they would repeat a change of the image. */
+const DERIVED_LABELS = ["com.docker.stack.image", BUILD_RECORD_LABEL];
 
 function isTelling({ Group, Name }: Setting): boolean {
   return Group !== "Labels" || !DERIVED_LABELS.includes(Name);

@@ -7,7 +7,6 @@ import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { type FileId, ROLLOUT_DELAY_MS } from "../../control/file-versions.ts";
 import { checkSecret, createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
-import { withoutRotationMark } from "../../protections/rotated-secrets.ts";
 import { dataVersionOf, versionsOf } from "../../store/data-versions.ts";
 import { membersOf, nameOf, stackOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
@@ -21,8 +20,7 @@ export function ensureFile(write: StackWrite, kind: FileKind, file: FileSpec): S
   const [stored] = tx.by(kind, "name", name);
   const hasData = ({ data }: File): boolean => Buffer.compare(data, file.data ?? data) === 0;
   const isSame = (other: File): boolean =>
-    hasData(other) &&
-    differences(withoutRotationMark(other.spec), file.spec, SECRET_SPEC).length === 0;
+    hasData(other) && differences(other.spec, file.spec, SECRET_SPEC).length === 0;
   // New labels alone must not lead to an older version, whose id would replace tasks.
   const versions = stored && (hasData(stored) ? [stored] : versionsOf(tx, kind, nameOf(stored)));
   const known = versions?.find(isSame);
@@ -58,10 +56,9 @@ export function reviveFile({ tx, outcome, now }: StackWrite, file: StackFile): S
   }
   outcome.note(newest.id === id ? "none" : "update", kind, name, id);
   if (newest.id === id) return file;
-  const { replacedBy, rolloutAtMs, ...kept } = version;
-  const spec = withoutRotationMark(version.spec);
+  const { replacedBy, rolloutAtMs, isRotated, ...kept } = version as Secret;
   tx.update(kind, { ...newest, replacedBy: id, rolloutAtMs: now + ROLLOUT_DELAY_MS });
-  tx.update(kind, { ...kept, spec, version: dataVersionOf(newest) + 1 });
+  tx.update(kind, { ...kept, version: dataVersionOf(newest) + 1 });
   return file;
 }
 

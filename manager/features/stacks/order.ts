@@ -29,7 +29,6 @@ import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
-import { isSourceEntry, sourceEntry } from "./sources.ts";
 import { runsAsIn } from "./versions.ts";
 
 const MAX_COMMANDS_PER_STACK = 50;
@@ -265,19 +264,18 @@ export function noteCommand(
     kind: asked.kind,
     client: clientName(write.client),
     version: asked.version ?? 0,
-    objects: [
-      ...asked.objects.map(({ kind, name }) => keyOf(kind, name)),
-      ...(source ? [sourceEntry(source)] : []),
-    ],
+    objects: asked.objects.map(({ kind, name }) => keyOf(kind, name)),
     prunes,
     kept,
+    ...(source && { source }),
   };
   const named = new Set(command.objects);
   const isNeedless = (old: StackCommand): boolean =>
     latestFirst(command, old) <= 0 &&
     (prunes || !old.prunes) &&
     (isChange(old) || !isChange(command)) &&
-    old.objects.every((key) => named.has(key) || (source !== undefined && isSourceEntry(key)));
+    (source !== undefined || old.source === undefined) &&
+    old.objects.every((key) => named.has(key));
   const forget = (commands: readonly StackCommand[]): void => {
     for (const { id } of commands) tx.remove("stackCommand", id);
   };

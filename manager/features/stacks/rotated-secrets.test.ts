@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { START_PATH } from "../../../shared/domain/api/stack.ts";
 import { finished } from "../../orchestrator/update-status.ts";
-import { withoutRotationMark } from "../../protections/rotated-secrets.ts";
 import { rotatedSecretNotices } from "../secret-rollouts/notices.ts";
 import { rollOut } from "../secret-rollouts/roll-out.ts";
 import { app, config, file, LABELS, secret, shopForTest } from "./testing.ts";
@@ -136,8 +135,7 @@ describe("a deploy whose file has the rotated data", () => {
     const shop = await shopWithKey();
     await shop.set("secret", "key");
     await shop.store.update((tx) => {
-      for (const one of [...tx.all("secret")])
-        tx.update("secret", { ...one, spec: withoutRotationMark(one.spec) });
+      for (const { isRotated, ...unmarked } of [...tx.all("secret")]) tx.update("secret", unmarked);
     });
     await shop.follow();
     await shop.finish();

@@ -1,6 +1,6 @@
 /**
  * Remembers the folder and the files that a stack was deployed from, so that a client can tell a
- * forgotten stack name or a renamed folder. They are an entry of the deploy's `StackCommand`.
+ * forgotten stack name or a renamed folder. The deploy's `StackCommand` has them.
  */
 
 import type { Namesake, ProjectSource, StackResult } from "../../../shared/domain/api/stack.ts";
@@ -12,16 +12,7 @@ import { hasMembers, nameOf, stackOf } from "./members.ts";
 import { deployerOf } from "./origin.ts";
 import type { Deploy } from "./parse-deploy.ts";
 
-const SOURCE = "source ";
 const MAX_NAMESAKES = 100;
-
-export function sourceEntry(source: ProjectSource): string {
-  return `${SOURCE}${JSON.stringify(source)}`;
-}
-
-export function isSourceEntry(entry: string): boolean {
-  return entry.startsWith(SOURCE);
-}
 
 /** Returns what a `Check` tells of earlier deploys. A stack counts while it has members or data. */
 export function earlierDeploys(
@@ -47,14 +38,13 @@ function lastSourceOf(
   services: readonly string[],
 ): ProjectSource | undefined {
   const keys = new Set(services.map((name) => `service ${nameKey(name)}`));
-  const counts = ({ objects }: StackCommand): boolean =>
-    objects.some(isSourceEntry) && objects.some((key) => keys.has(key));
+  const counts = ({ source, objects }: StackCommand): boolean =>
+    source !== undefined && objects.some((key) => keys.has(key));
   const [last] = tx
     .by("stackCommand", "stack", stack)
     .filter(counts)
     .sort((a, b) => b.beganIndex - a.beganIndex || b.beganCount - a.beganCount);
-  const entry = last?.objects.find(isSourceEntry);
-  return entry === undefined ? undefined : JSON.parse(entry.slice(SOURCE.length));
+  return last?.source;
 }
 
 /** For a new stack: lists the other stacks in which one of these services has data. */

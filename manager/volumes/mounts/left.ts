@@ -20,9 +20,7 @@ import {
   impliedRecords,
   isSameData,
   ownRecords,
-  pinned,
   reaches,
-  unpinned,
   usedHomeOf,
 } from "./records.ts";
 import { isReleased } from "./released.ts";
@@ -96,7 +94,7 @@ function lostMounts(scene: Scene, change: MountChange, history: History): readon
   return [...kept, ...returning.filter(({ needsImage }) => !needsImage)].flatMap((record) => {
     const parts = leftParts(scene.tx, change, record, all);
     if (parts.length > 0 || returning.some((one) => isSamePlace(one, record))) return parts;
-    return isMisplaced(scene, change, record) ? [pinned(record)] : [];
+    return isMisplaced(scene, change, record) ? [{ ...record, isPinned: true }] : [];
   });
 }
 
@@ -145,7 +143,7 @@ function isSuperseded({ returning }: History, record: MountRecord): boolean {
     if (isElsewhere && isSamePlace(earlier, record)) return isNewer;
     const isInItsPlace = !isElsewhere || earlier.needsImage;
     const wasBesideIt =
-      earlier.target !== record.target && unpinned(earlier).otherNames?.includes(record.name);
+      earlier.target !== record.target && earlier.otherNames?.includes(record.name);
     return isInItsPlace && !wasBesideIt && isNewer;
   });
 }
@@ -157,7 +155,7 @@ function unimplied(tx: ReadTx, after: Service, { kept, reached }: History): read
     (record) => mostReplicas(after.spec) > 0 || usedHomeOf(tx, record),
   );
   const regained = reached.map(
-    ({ needsImage: _, ...record }): MountRecord => ({ ...unpinned(record), state: "kept" }),
+    ({ needsImage, isPinned, ...record }): MountRecord => ({ ...record, state: "kept" }),
   );
   return [...kept, ...regained]
     .filter((record) => reaches(tx, after, record))

@@ -60,22 +60,9 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
   return imageVolumes?.find(({ image }) => image === imageOf(spec));
 }
 
-/** For 0.6.0: marks among `otherNames`, since it would drop a field. No storage has such a name. */
-const SEVERAL_WRITERS = "(several-writers)";
-const ONE_WRITER = "(one-writer)";
-
 /** True if replicas write the service's data side by side, or did until it was scaled to 0. */
 export function hasSeveralWriters(spec: ServiceSpec): boolean {
   return sharesHome(spec) || !(hasOneTask(spec) || isPerNode(spec));
-}
-
-export function isOfSeveralWriters({ otherNames = [] }: MountRecord): boolean {
-  return otherNames.includes(SEVERAL_WRITERS);
-}
-
-/** False for a record without a mark, which does not say how many replicas its service had. */
-export function tellsWriters(record: MountRecord): boolean {
-  return isOfSeveralWriters(record) || record.otherNames?.includes(ONE_WRITER) === true;
 }
 
 export function newRecord(
@@ -86,10 +73,7 @@ export function newRecord(
   const { spec, meta, owner } = service;
   const { Name = "", Labels } = spec;
   const imageVolumes = imageVolumesOf(service);
-  const otherNames = [
-    ...storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name)),
-    hasSeveralWriters(spec) ? SEVERAL_WRITERS : ONE_WRITER,
-  ];
+  const otherNames = storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name));
   const innerTargets = storagesOf(service).flatMap((one) =>
     one.target.startsWith(`${target}/`) ? one.target : [],
   );
@@ -108,7 +92,8 @@ export function newRecord(
     subpath,
     ...(origin !== undefined && { origin }),
     ...(innerTargets.length > 0 && { innerTargets }),
-    otherNames,
+    ...(otherNames.length > 0 && { otherNames }),
+    writers: hasSeveralWriters(spec) ? "several" : "one",
     ...(imageVolumes && { imageVolumes }),
     ...(owner !== undefined && { owner }),
     ...fields,
@@ -119,23 +104,6 @@ export function withId(record: MountRecord): MountRecord {
   const { state, service, target, name, device = "", subpath, nodeIds } = record;
   const key = [state, service, target, name, device, subpath, nodeIds?.[0] ?? ""];
   return { ...record, id: JSON.stringify(key) };
-}
-
-/**
- * The data of a pinned record count only at its target. The mark is the storage's own name among
- * `otherNames`.
- */
-export function pinned(record: MountRecord): MountRecord {
-  return { ...record, otherNames: [...(record.otherNames ?? []), record.name] };
-}
-
-export function unpinned({ otherNames = [], ...record }: MountRecord): MountRecord {
-  const others = otherNames.filter((name) => name !== record.name);
-  return others.length > 0 ? { ...record, otherNames: others } : record;
-}
-
-function isPinned({ name, otherNames = [] }: MountRecord): boolean {
-  return otherNames.includes(name);
 }
 
 export function isSameData(a: MountRecord, b: MountRecord): boolean {
@@ -235,7 +203,7 @@ export function finds(service: Service, record: MountRecord): boolean {
   return decideFinding({
     needsOtherImage: record.needsImage === true && imageOf(service.spec) !== record.image,
     atTarget: seenAtTarget(service, record),
-    isPinned: isPinned(record),
+    isPinned: record.isPinned === true,
     isAtVolume: isAtVolume(service, record),
     isElsewhere: storagesOf(service).some((one) =>
       one.target.startsWith(`${record.target}/`)

@@ -15,14 +15,7 @@ import { isOnEveryNode, isTiedVolume } from "../home.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow, clusterWaits, waitsForHome } from "../policy.ts";
 import { tieFactsOf, trackedVolumesOf } from "../ties.ts";
-import {
-  hasOwnData,
-  hasSeveralWriters,
-  isOfSeveralWriters,
-  newRecord,
-  ownRecords,
-  usedHomeOf,
-} from "./records.ts";
+import { hasOwnData, hasSeveralWriters, newRecord, ownRecords, usedHomeOf } from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
 import { maySplit } from "./splits.ts";
 import { isDatabase, stackOf } from "./twins.ts";
@@ -61,7 +54,7 @@ export function hadOneWriter(
   if (before && isWriter(before)) return !hasSeveralWriters(before.spec);
   if (home === undefined && !isDatabase(spec)) return false;
   const records = tx.by("mountRecord", "storage", name);
-  if (records.some(isOfSeveralWriters)) return false;
+  if (records.some(({ writers }) => writers === "several")) return false;
   const others = mountersOfNames(tx, [name]).filter(
     (one) => one.id !== id && hasOwnData(one) && isWriter(one),
   );

@@ -3,4 +3,17 @@ import type { Feature } from "../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
+  cluster: [
+    {"name":"the field Cluster.claims","level":8,"path":["claims"]},
+  ],
+  secret: [
+    {"name":"the field Secret.isRotated","level":8,"path":["isRotated"]},
+  ],
+  mountRecord: [
+    {"name":"the field MountRecord.writers","level":8,"path":["writers"]},
+    {"name":"the field MountRecord.isPinned","level":8,"path":["isPinned"]},
+  ],
+  stackCommand: [
+    {"name":"the field StackCommand.sourceJson","level":8,"path":["source"]},
+  ],
 };

@@ -11,9 +11,10 @@ import type { TaskReason } from "../task-reasons/reason.ts";
 import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
 import type { RevisionOrigin, UpdateReason } from "../specs/update-reason.ts";
 import type { Dependencies } from "../labels/start-condition.ts";
-import type { StackVersionOrigin } from "../api/stack.ts";
+import type { BindAddress } from "../network/bind-address.ts";
+import type { StackVersionOrigin, ProjectSource } from "../api/stack.ts";
 import type { VariableUses } from "../api/stack-variables.ts";
-import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
+import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, Writers, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../api/json-bytes.ts";
 
@@ -409,6 +410,8 @@ export interface Cluster {
   readonly accessCa?: AccessCa;
   /** absent while it is off */
   readonly accessPort?: AccessPort;
+  /** absent while there are none */
+  readonly claims?: Claims;
 }
 
 export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
@@ -441,6 +444,7 @@ export function encodeCluster(value: Cluster): skep.v1.Cluster.$Properties {
   if (value.auditKeepMs !== undefined) wire.auditKeepMs = value.auditKeepMs;
   if (value.accessCa !== undefined) wire.accessCa = encodeAccessCa(value.accessCa);
   if (value.accessPort !== undefined) wire.accessPort = encodeAccessPort(value.accessPort);
+  if (value.claims !== undefined) wire.claims = encodeClaims(value.claims);
   return wire;
 }
 
@@ -474,6 +478,7 @@ export function decodeCluster(wire: skep.v1.Cluster.$Properties): Cluster {
   if (wire.auditKeepMs) value.auditKeepMs = wire.auditKeepMs;
   if (wire.accessCa) value.accessCa = decodeAccessCa(wire.accessCa);
   if (wire.accessPort) value.accessPort = decodeAccessPort(wire.accessPort);
+  if (wire.claims) value.claims = decodeClaims(wire.claims);
   return value;
 }
 
@@ -489,6 +494,8 @@ export interface Secret {
   readonly rolloutAtMs?: Instant;
   /** of the data, from 2 */
   readonly version?: number;
+  /** `skep secret set` has replaced this version, and no deploy */
+  readonly isRotated?: boolean;
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
 }
@@ -503,6 +510,7 @@ export function encodeSecret(value: Secret): skep.v1.Secret.$Properties {
   if (value.replacedBy !== undefined) wire.replacedBy = value.replacedBy;
   if (value.rolloutAtMs !== undefined) wire.rolloutAtMs = value.rolloutAtMs;
   if (value.version !== undefined) wire.version = value.version;
+  if (value.isRotated !== undefined) wire.isRotated = value.isRotated;
   if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
@@ -517,6 +525,7 @@ export function decodeSecret(wire: skep.v1.Secret.$Properties): Secret {
   if (wire.replacedBy) value.replacedBy = wire.replacedBy;
   if (wire.rolloutAtMs) value.rolloutAtMs = wire.rolloutAtMs;
   if (wire.version) value.version = wire.version;
+  if (wire.isRotated) value.isRotated = wire.isRotated;
   if (wire.owner) value.owner = wire.owner;
   return value;
 }
@@ -1556,6 +1565,10 @@ export interface MountRecord {
   readonly owner?: string;
   /** the writer's other storages */
   readonly otherNames?: readonly string[];
+  /** Whether replicas wrote the data side by side; absent if unknown. */
+  readonly writers?: Writers;
+  /** the data count only at their target */
+  readonly isPinned?: boolean;
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1580,6 +1593,8 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.imageVolumes !== undefined) wire.imageVolumes = encodeImageVolumes(value.imageVolumes);
   if (value.owner !== undefined) wire.owner = value.owner;
   if (value.otherNames !== undefined) wire.otherNames = value.otherNames.slice();
+  if (value.writers !== undefined) wire.writers = value.writers;
+  if (value.isPinned !== undefined) wire.isPinned = value.isPinned;
   return wire;
 }
 
@@ -1605,6 +1620,8 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.imageVolumes) value.imageVolumes = decodeImageVolumes(wire.imageVolumes);
   if (wire.owner) value.owner = wire.owner;
   if (wire.otherNames?.length) value.otherNames = decodeList(wire.otherNames);
+  if (wire.writers) value.writers = (wire.writers) as Writers;
+  if (wire.isPinned) value.isPinned = wire.isPinned;
   return value;
 }
 
@@ -1657,6 +1674,8 @@ export interface StackCommand {
   /** it wants no other service than those, and those of `kept` */
   readonly prunes: boolean;
   readonly kept: readonly string[];
+  /** the project of a deploy */
+  readonly source?: ProjectSource;
 }
 
 export function encodeStackCommand(value: StackCommand): skep.v1.StackCommand.$Properties {
@@ -1673,6 +1692,7 @@ export function encodeStackCommand(value: StackCommand): skep.v1.StackCommand.$P
   };
   if (value.objects.length > 0) wire.objects = value.objects.slice();
   if (value.kept.length > 0) wire.kept = value.kept.slice();
+  if (value.source !== undefined) wire.sourceJson = jsonBytes(value.source);
   return wire;
 }
 
@@ -1690,6 +1710,7 @@ export function decodeStackCommand(wire: skep.v1.StackCommand.$Properties): Stac
     prunes: wire.prunes ?? false,
     kept: decodeList(wire.kept),
   };
+  if (wire.sourceJson?.length) value.source = parseJsonBytes<ProjectSource>(wire.sourceJson, "source");
   return value;
 }
 
@@ -2837,6 +2858,28 @@ export function decodeAccessPort(wire: skep.v1.AccessPort.$Properties): AccessPo
   const value: Draft<AccessPort> = {
     port: wire.port ?? 0,
     names: decodeList(wire.names),
+  };
+  return value;
+}
+
+/** The protected routes and the limited ports that services have left. The oldest come first. */
+export interface Claims {
+  readonly routes: readonly RouteClaim[];
+  readonly ports: readonly PortClaim[];
+}
+
+export function encodeClaims(value: Claims): skep.v1.Claims.$Properties {
+  const wire: skep.v1.Claims.$Properties = {
+  };
+  if (value.routes.length > 0) wire.routes = value.routes.map(encodeRouteClaim);
+  if (value.ports.length > 0) wire.ports = value.ports.map(encodePortClaim);
+  return wire;
+}
+
+export function decodeClaims(wire: skep.v1.Claims.$Properties): Claims {
+  const value: Draft<Claims> = {
+    routes: decodeList(wire.routes, decodeRouteClaim),
+    ports: decodeList(wire.ports, decodePortClaim),
   };
   return value;
 }
@@ -4138,6 +4181,65 @@ export function decodeFormerManager(wire: skep.v1.FormerManager.$Properties): Fo
   const value: Draft<FormerManager> = {
     nodeId: (wire.nodeId ?? "") as NodeId,
     addr: wire.addr ?? "",
+  };
+  return value;
+}
+
+export interface RouteClaim {
+  /** a host, or a host and a path */
+  readonly place: string;
+  /** the names of the labels that protected it */
+  readonly rules: readonly string[];
+  readonly service: string;
+  /** empty unless the service was a team's */
+  readonly owner: string;
+}
+
+export function encodeRouteClaim(value: RouteClaim): skep.v1.RouteClaim.$Properties {
+  const wire: skep.v1.RouteClaim.$Properties = {
+    place: value.place,
+    service: value.service,
+    owner: value.owner,
+  };
+  if (value.rules.length > 0) wire.rules = value.rules.slice();
+  return wire;
+}
+
+export function decodeRouteClaim(wire: skep.v1.RouteClaim.$Properties): RouteClaim {
+  const value: Draft<RouteClaim> = {
+    place: wire.place ?? "",
+    rules: decodeList(wire.rules),
+    service: wire.service ?? "",
+    owner: wire.owner ?? "",
+  };
+  return value;
+}
+
+export interface PortClaim {
+  /** like 8081:8080/tcp */
+  readonly mapping: string;
+  readonly addresses: readonly BindAddress[];
+  readonly service: string;
+  /** empty for a service of no stack */
+  readonly stack: string;
+}
+
+export function encodePortClaim(value: PortClaim): skep.v1.PortClaim.$Properties {
+  const wire: skep.v1.PortClaim.$Properties = {
+    mapping: value.mapping,
+    service: value.service,
+    stack: value.stack,
+  };
+  if (value.addresses.length > 0) wire.addresses = value.addresses.slice();
+  return wire;
+}
+
+export function decodePortClaim(wire: skep.v1.PortClaim.$Properties): PortClaim {
+  const value: Draft<PortClaim> = {
+    mapping: wire.mapping ?? "",
+    addresses: decodeList(wire.addresses),
+    service: wire.service ?? "",
+    stack: wire.stack ?? "",
   };
   return value;
 }

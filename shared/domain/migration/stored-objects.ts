@@ -1,6 +1,27 @@
 /** Turns an object that any release has stored into today's shape. */
 
-import type { Node, Service, SpecRevision, StackVersion, Task, VolumeMove } from "../objects.ts";
+import type {
+  Cluster,
+  MountRecord,
+  Node,
+  Secret,
+  Service,
+  SpecRevision,
+  StackCommand,
+  StackVersion,
+  Task,
+  VolumeMove,
+} from "../objects.ts";
+import { fromSharedHomeLabel } from "../volumes/shared-home.ts";
+import {
+  withClaims,
+  withOwnSpec,
+  withRotation,
+  withServiceSpecs,
+  withSource,
+  withStackSpecs,
+  withWritersAndPin,
+} from "./disguises.ts";
 import {
   withNodeReasons,
   withRevisionOrigin,
@@ -19,9 +40,13 @@ type Step<T> = (object: T) => T;
 
 /** The kinds that have steps, by the names of their tables. */
 interface Migrated {
+  readonly cluster: Cluster;
+  readonly mountRecord: MountRecord;
   readonly node: Node;
+  readonly secret: Secret;
   readonly service: Service;
   readonly specRevision: SpecRevision;
+  readonly stackCommand: StackCommand;
   readonly stackVersion: StackVersion;
   readonly task: Task;
   readonly volumeMove: VolumeMove;
@@ -29,13 +54,25 @@ interface Migrated {
 
 /** In the order in which they run. */
 const STEPS: { readonly [K in keyof Migrated]: readonly Step<Migrated[K]>[] } = {
+  cluster: [withClaims],
+
+  mountRecord: [withWritersAndPin],
+
   node: [withNodeReasons],
 
-  service: [withUpdateReason, withUnmetConditions],
+  secret: [withRotation],
 
-  specRevision: [withRevisionOrigin],
+  service: [
+    withUpdateReason,
+    withUnmetConditions,
+    (service) => withServiceSpecs(service, fromSharedHomeLabel),
+  ],
 
-  stackVersion: [withStackOrigin],
+  specRevision: [withRevisionOrigin, (revision) => withOwnSpec(revision, fromSharedHomeLabel)],
+
+  stackCommand: [withSource],
+
+  stackVersion: [withStackOrigin, (version) => withStackSpecs(version, fromSharedHomeLabel)],
 
   task: [withTaskReason],
 

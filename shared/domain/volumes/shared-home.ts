@@ -2,25 +2,33 @@
 
 import type { ServiceSpec } from "../spec.ts";
 import { mostTasks } from "../specs/replica-range.ts";
+import { withLabels } from "../specs/spec-labels.ts";
 import { isLasting } from "./image-volumes.ts";
 import { mountsOf, withMounts } from "./kept-mounts.ts";
 import { localVolumesOf } from "./local-volumes.ts";
 
-/**
- * The leader sets this label, whatever a client sends. A label of the service replaces no task, and
- * a name outside `skep.*` needs no feature level.
- */
+/** The API shows `SharesHome` as this label, because Docker's clients drop a field that they don't know. */
 export const SHARED_HOME_LABEL = "io.skep.shared-home";
 
 /** True if all replicas run on the home of the service's volumes. */
-export function sharesHome({ Labels }: ServiceSpec): boolean {
-  return Labels?.[SHARED_HOME_LABEL] !== undefined;
+export function sharesHome({ SharesHome }: ServiceSpec): boolean {
+  return SharesHome === true;
 }
 
 export function withSharedHome(spec: ServiceSpec, shares: boolean): ServiceSpec {
   if (shares === sharesHome(spec)) return spec;
-  const { [SHARED_HOME_LABEL]: _, ...others } = spec.Labels ?? {};
-  return { ...spec, Labels: shares ? { ...others, [SHARED_HOME_LABEL]: "true" } : others };
+  const { SharesHome: _, ...rest } = spec;
+  return shares ? { ...rest, SharesHome: true } : rest;
+}
+
+export function toSharedHomeLabel(spec: ServiceSpec): ServiceSpec {
+  if (!sharesHome(spec)) return spec;
+  return withLabels(withSharedHome(spec, false), { [SHARED_HOME_LABEL]: "true" });
+}
+
+export function fromSharedHomeLabel(spec: ServiceSpec): ServiceSpec {
+  if (spec.Labels?.[SHARED_HOME_LABEL] === undefined) return spec;
+  return withSharedHome(withLabels(spec, { [SHARED_HOME_LABEL]: undefined }), true);
 }
 
 /** Replicas with a volume for each slot count too: they are meant to survive the loss of a node. */

@@ -418,9 +418,9 @@ describe("a volume that an earlier release has split", () => {
         newCopy(copy, (id) => tx.get("node", id)),
       );
       if (!isByEarlierRelease) return;
-      for (const record of [...tx.all("mountRecord")]) {
+      for (const { writers, ...record } of [...tx.all("mountRecord")]) {
         if (record.state === "split") tx.remove("mountRecord", record.id);
-        else tx.update("mountRecord", { ...record, otherNames: [] });
+        else tx.update("mountRecord", record);
       }
     });
   }

@@ -15,7 +15,6 @@ import {
 import type { PortConfig } from "../../../../shared/domain/specs/published-ports.ts";
 import { show } from "../../../../shared/util/document.ts";
 import type { NetworkId } from "../../../../shared/util/ids.ts";
-import { ROTATED_LABEL } from "../../../protections/rotated-secrets.ts";
 import { CONTAINER_RULES } from "./container.ts";
 import { otherLabels, serviceLabels } from "./labels.ts";
 import { ifForeign, isSharedNetwork, sharedName } from "./names.ts";
@@ -140,12 +139,13 @@ export const SERVICE_RULES: Rules<ServiceSpec> = {
       PublishMode: FREE,
     },
   },
+  SharesHome: FREE,
 };
 
 /** Clients send back the labels that `skep migrate` has given to a secret, a config or a network. */
 const MIGRATION_MARKS = ["skep.migrate.source", SWARM_SUBNETS_LABEL];
 const OBJECT_LABELS = new Rule<Pick<SecretSpec, "Labels">>("--label", ({ Labels }, scene) =>
-  otherLabels(Labels, scene, [STACK_LABEL, ROTATED_LABEL, ...MIGRATION_MARKS]),
+  otherLabels(Labels, scene, [STACK_LABEL, ...MIGRATION_MARKS]),
 );
 const OVERLAY_OPTIONS = ["encrypted", "com.docker.network.driver.mtu"];
 

@@ -57,7 +57,7 @@ test("a sealed service may be scaled to replicas that share its volume", async (
   const web = (Replicas) => app("web", { Mounts }, { Labels, Mode: { Replicated: { Replicas } } });
   await ok(admin.create(web(1)));
   await ok(jane.update(web(2)));
-  expect(named("service", "shop_web").spec.Labels).toHaveProperty(["io.skep.shared-home"]);
+  expect(named("service", "shop_web").spec.SharesHome).toBe(true);
 });
 
 test("a volume stays sealed while a task stops that an ended update has not waited for", async () => {
