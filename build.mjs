@@ -14,6 +14,8 @@ const PROGRAMS = [
   "cli/skep.ts",
   "cli/daily.ts",
 ];
+/** These may be started without cli/bin/start.js, so they check the version of Node.js too. */
+const COMMANDS = { "agent/main.ts": "skepd", "cli/skep.ts": "skep", "cli/daily.ts": "skep" };
 const CODE_CACHE = "dist/code-cache.js";
 /** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
 const LIBRARIES = ["acme-client", "ioredis", "jose", "yaml"];
@@ -132,7 +134,10 @@ for (const [bundle, { entryPoint }] of Object.entries(metafile.outputs)) {
   if (entryPoint === undefined) continue;
   const starter = join("dist", entryPoint.replace(/\.ts$/, ".js"));
   const to = (file) => JSON.stringify(relative(dirname(starter), file));
-  write(starter, `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`);
+  const command = COMMANDS[entryPoint];
+  const check = command ? `require(${to("cli/bin/check-node.js")})("${command}");\n` : "";
+  const run = `require(${to(CODE_CACHE)}).runBundle(require.resolve(${to(bundle)}));\n`;
+  write(starter, check + run);
 }
 
 prune("dist", built);

@@ -1,32 +1,52 @@
 /** Every way to install or start Skep asks for the Node.js that package.json names. */
 import { spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { textOf } from "../cli/features/setup/packages/archives.ts";
 import { debianContents } from "../cli/features/setup/packages/contents.ts";
-import { NODE_RELEASE } from "../cli/features/setup/packages/node-release.ts";
+import { NODE_RELEASE, OLDEST_NODE } from "../cli/features/setup/packages/node-release.ts";
 import { smallSkep } from "../cli/features/setup/packages/testing.ts";
 import PACKAGE from "../package.json" with { type: "json" };
 import { packageFile } from "../shared/node/package-file.ts";
-import { tempFolder } from "./lib/temp-folder.ts";
+import { pretendNode } from "./lib/pretended-node.ts";
 
-const REQUIRED = Number(PACKAGE.engines.node.replace(">=", ""));
+const REQUIRED = PACKAGE.engines.node.replace(">=", "");
 
-test.each(["skep", "skepd"])("%s refuses an older Node.js in one line", (command) => {
-  const older = `${REQUIRED - 1}.9.0`;
-  const preload = join(tempFolder(), "older.cjs");
-  writeFileSync(preload, `Object.defineProperty(process.versions, "node", { value: "${older}" });`);
-  const args = ["--require", preload, packageFile(`cli/bin/${command}.js`), "--version"];
-  expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
-    status: 1,
-    stdout: "",
-    stderr: `${command}: Node.js ${REQUIRED} or later is required, but ${process.execPath} is ${older}\n`,
+describe.each([
+  ["skep", "cli/bin/skep.js"],
+  ["skepd", "cli/bin/skepd.js"],
+  ["skep", "dist/cli/skep.js"],
+  ["skep", "dist/cli/daily.js"],
+  ["skepd", "dist/agent/main.js"],
+])("%s, started as %s,", (command, file) => {
+  const runOn = (version: string) =>
+    spawnSync(process.execPath, [packageFile(file), "--version"], {
+      encoding: "utf8",
+      env: { ...process.env, NODE_OPTIONS: pretendNode(version) },
+    });
+  const refusal = (version: string): string =>
+    `${command}: Node.js ${REQUIRED} or later is required, but ${process.execPath} is ${version}`;
+
+  test("refuses an older major version of Node.js in one line", () => {
+    const stderr = `${refusal("25.99.9")}\n`;
+    expect(runOn("25.99.9")).toMatchObject({ status: 1, stdout: "", stderr });
+  });
+
+  test.each(["26.9.9", "26.15.0"])("refuses Node.js %s, and names its hole", (version) => {
+    const { status, stdout, stderr } = runOn(version);
+    expect([status, stdout]).toEqual([1, ""]);
+    expect(stderr).toContain(refusal(version));
+    expect(stderr).toMatch(/^.*JSON\.parse \(CVE-2026-143945\)\n$/);
+  });
+
+  test.each([REQUIRED, "26.100.0", "27.0.0"])("starts on Node.js %s", (version) => {
+    expect(runOn(version)).toMatchObject({ status: 0, stderr: "" });
   });
 });
 
 test("the packages include that Node.js, or depend on it", () => {
-  expect(Number.parseInt(NODE_RELEASE.version, 10)).toBeGreaterThanOrEqual(REQUIRED);
+  expect(OLDEST_NODE).toBe(REQUIRED);
+  const order = NODE_RELEASE.version.localeCompare(REQUIRED, "en", { numeric: true });
+  expect(order).toBeGreaterThanOrEqual(0);
   const { control } = debianContents(smallSkep(), undefined);
   expect(textOf(control, "control")).toContain(`Depends: nodejs (>= ${REQUIRED}),`);
 });

@@ -24,6 +24,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+          # The runner's own copy may be older than package.json allows.
+          check-latest: true
       - run: npm ci
       - run: npm test
 

@@ -18,10 +18,11 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { inspectPackage } from "../../cli/features/setup/packages/inspect-driver.ts";
 import { INSTALLED } from "../../cli/features/setup/packages/layout.ts";
+import { OLDEST_NODE } from "../../cli/features/setup/packages/node-release.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { expectBundledRuntime, nodesOf, setupCommand, YES } from "../features/setup/operator.ts";
 import { arm64Emulator, layOutArm64Runtime } from "../lib/arm64.ts";
-import { condaRuntime } from "../lib/bundled-package.ts";
+import { ownRuntime } from "../lib/bundled-package.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
@@ -72,7 +73,7 @@ beforeAll(async () => {
   const settings = ["SOURCE_DATE_EPOCH=0", ...(IS_LONG ? [] : ["WITHOUT_IMAGE=1"])];
   const build = ["-C", ROOT, ...settings, "npm", "run", "package", "--", folder];
   if (IS_LONG) {
-    const runtimes = [await condaRuntime(), await layOutArm64Runtime(join(folder, "arm64"))];
+    const runtimes = [await ownRuntime(), await layOutArm64Runtime(join(folder, "arm64"))];
     build.push(...runtimes.flatMap((runtime) => ["--runtime", runtime]));
   }
   const last = IS_LONG ? "-arm64.tar.gz" : ".deb";
@@ -215,7 +216,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
   test("apt refuses the package without a runtime beside Debian's Node.js", async () => {
     const { code, stdout, stderr } = await machine.run("apt-get", "install", "--yes", deb);
     expect(code).not.toBe(0);
-    expect(stdout + stderr).toContain("Depends: nodejs (>= 26)");
+    expect(stdout + stderr).toContain(`Depends: nodejs (>= ${OLDEST_NODE})`);
   });
 
   test("the deb package starts skepd after the engine, and at every boot", async () => {
@@ -355,10 +356,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
   /** Replaces Debian's `nodejs`, as NodeSource's package does. */
   async function newNodejs(): Promise<string> {
     const tree = join(machine.folder, "nodejs");
-    const control = "Package: nodejs\nVersion: 26.0.0\nArchitecture: amd64\n";
+    const control = `Package: nodejs\nVersion: ${process.versions.node}\nArchitecture: amd64\n`;
     for (const name of ["DEBIAN", "usr/bin"]) mkdirSync(join(tree, name), { recursive: true });
     writeFileSync(join(tree, "DEBIAN/control"), `${control}Maintainer: test\nDescription: test\n`);
-    cpSync(await condaRuntime(), join(tree, "opt/nodejs"), { recursive: true });
+    cpSync(await ownRuntime(), join(tree, "opt/nodejs"), { recursive: true });
     symlinkSync("/opt/nodejs/bin/node", join(tree, "usr/bin/node"));
     await here("dpkg-deb", "-Znone", "--build", tree, `${tree}.deb`);
     return `${tree}.deb`;

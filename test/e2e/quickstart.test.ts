@@ -21,6 +21,7 @@ import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { LONG } from "../lib/later.ts";
 import { isRoot, unavailable } from "../lib/machine.ts";
 import { blocksOf } from "../lib/manual.ts";
+import { pretendNode } from "../lib/pretended-node.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
 import { eventually } from "../lib/wait.ts";
 
@@ -182,7 +183,9 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
   const alone = ["local", "up", "--engine", "none", "--managers", "1", "--workers", "0"];
 
   test.skipIf(lacksConda("node"))("serves with a Node.js that has its own libraries", async () => {
-    const one = start(condaProgram("node"), SKEP, ...alone, ...flags);
+    // conda-forge's build may be older than Skep accepts, and only its libraries matter here.
+    const options = `NODE_OPTIONS=${pretendNode(process.versions.node)}`;
+    const one = start("env", options, condaProgram("node"), SKEP, ...alone, ...flags);
     await one.isUp();
     await answers(one.urls);
     expect(one.text).not.toContain("(node:");

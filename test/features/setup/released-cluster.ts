@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { INSTALLED } from "../../../cli/features/setup/packages/layout.ts";
-import { condaRuntime } from "../../lib/bundled-package.ts";
+import { ownRuntime } from "../../lib/bundled-package.ts";
 import { runCommand } from "../../lib/cluster.ts";
-import { CONDA } from "../../lib/hosts/conda-packages.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine } from "../../lib/hosts/machines.ts";
 import { CHECKOUT } from "../../lib/manual.ts";
@@ -32,12 +31,7 @@ async function here(command: string, ...args: readonly string[]): Promise<string
 /** The release's own code makes the package. Returns the path of a copy in `folder`. */
 export async function releasedPackage(folder: string): Promise<string> {
   const built = await buildRelease(RELEASE);
-  const pack = [
-    process.execPath,
-    packerOf(built, folder),
-    await condaRuntime(CONDA["node-24"]),
-    join(built, "debs"),
-  ];
+  const pack = [process.execPath, packerOf(built, folder), await ownRuntime(), join(built, "debs")];
   const file = join(folder, `${RELEASE}.deb`);
   copyFileSync(await here("flock", `${built}.lock`, ...pack), file);
   return file;

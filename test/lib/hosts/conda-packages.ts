@@ -1,8 +1,4 @@
 /** The programs that tests take from conda-forge, because Debian lacks them or has older ones. */
-import { NODE_RELEASE } from "../../../cli/features/setup/packages/node-release.ts";
-
-/** The major version of the Node.js that the packages include. */
-const PACKAGED_MAJOR = Number.parseInt(NODE_RELEASE.version, 10);
 
 export interface CondaPackage {
   /** What micromamba is asked for. */
@@ -18,13 +14,10 @@ export const CONDA = {
   // Debian's build of it starts three times as slowly, and the tests start it thousands of times.
   "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
-  // What the packages of 0.6.0 include.
+  // What the packages before 0.7.0 include.
   "node-24": { spec: "nodejs=24", folder: "conda-node-24", command: "node" },
-  node: {
-    spec: `nodejs=${PACKAGED_MAJOR}`,
-    folder: `conda-node-${PACKAGED_MAJOR}`,
-    command: "node",
-  },
+  // It has libraries of its own, unlike Node's official build.
+  node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
   // Debian's Compose does not know `pre_start`.
   "compose-5": { spec: "docker-compose=5", folder: "conda-compose-5", command: "docker-compose" },
   rclone: { spec: "rclone", folder: "conda-rclone", command: "rclone" },

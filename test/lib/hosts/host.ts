@@ -12,7 +12,7 @@ import { CACHE, debianRoot } from "./debian.ts";
 import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, Station } from "./lan.ts";
-import { releaseRuntime } from "./release-runtime.ts";
+import { needsReleaseRuntime, releaseRuntime } from "./release-runtime.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -128,7 +128,7 @@ export class Host extends TestNode {
 
   /** Starts neither the engine nor skepd. */
   override get runtime(): string {
-    return this.program.startsWith(RELEASES_FOLDER) ? this.#releaseRuntime.program : super.runtime;
+    return needsReleaseRuntime(this.program) ? this.#releaseRuntime.program : super.runtime;
   }
 
   async boot(): Promise<void> {

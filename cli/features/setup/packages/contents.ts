@@ -4,6 +4,7 @@ import { posix } from "node:path";
 import { gzipSync } from "node:zlib";
 import { below, type Entry, type Tree, textOf } from "./archives.ts";
 import { type Architecture, INSTALLED, RUNTIME } from "./layout.ts";
+import { OLDEST_NODE } from "./node-release.ts";
 
 export const SHELLS = {
   bash: "bash-completion/completions/skep",
@@ -34,7 +35,7 @@ export interface DebianContents {
   readonly data: Tree;
 }
 
-const SYSTEM_NODE = { node: "/usr/bin/node", depends: "nodejs (>= 26)" };
+const SYSTEM_NODE = { node: "/usr/bin/node", depends: `nodejs (>= ${OLDEST_NODE})` };
 /** What Node's own builds are linked to. */
 const BUNDLED_NODE = {
   node: INSTALLED.node,

@@ -7,6 +7,9 @@ export interface NodeRelease {
   readonly sha256: Readonly<Record<Architecture, string>>;
 }
 
+/** Earlier releases have a critical hole in JSON.parse, and the login port parses strangers' tokens. */
+export const OLDEST_NODE = "26.15.1";
+
 /**
  * From the section SHASUMS of the post "Node.js 26.15.1 (LTS)" of 2026-12-17:
  * apps/site/pages/en/blog/release/v26.15.1.md in the repository nodejs/nodejs.org.

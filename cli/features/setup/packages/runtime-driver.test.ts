@@ -9,6 +9,7 @@ import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { encodeTarGz } from "./archives.ts";
 import { cacheFolder, sha256Of } from "./cache-driver.ts";
 import { nodeArchive } from "./download-driver.ts";
+import { OLDEST_NODE } from "./node-release.ts";
 import { officialRuntime, readRuntime } from "./runtime-driver.ts";
 import { smallRuntime } from "./testing.ts";
 
@@ -142,4 +143,9 @@ test("a folder's runtime needs a licence and a program for Linux, and keeps its 
     "LICENSE",
     "lib/libuv.so.1",
   ]);
+  const library = join(folder, "lib/libnode.so.147");
+  writeFileSync(library, "\0node.js/v26.9.0\0");
+  expect(() => readRuntime(folder)).toThrow("it is Node.js 26.9.0, and Skep starts only with");
+  writeFileSync(library, `\0node.js/v${OLDEST_NODE}\0`);
+  expect(readRuntime(folder).architecture).toBe("arm64");
 });
