@@ -105,15 +105,14 @@ test.each<[string, ApiService, MarkedTask[], object]>([
 });
 
 /** Waits at managers whose rollback has ended before the first poll. */
-function waitAfterRollback(wait: object, present?: object, then = "new secrets or configs") {
+function waitAfterRollback(wait: object, present?: object, then: object = { Origin: "new-files" }) {
   const UpdateStatus = { State: "rollback_completed", StartedAt: "2026-01-02T00:00:00Z" };
-  const Cause = "failed update, rollback to version 1";
+  const Origin = "automatic-rollback";
   const running = [task("running"), task("running")];
   const call = async (path: string, options?: { query: { filters: string } }) => {
     if (path === "/nodes") return [node];
     if (path === "/skep/v1/problems") return { problems: [] };
-    if (path.endsWith("/history"))
-      return [{ Cause: then }, { Cause, CreatedAt: UpdateStatus.StartedAt }];
+    if (path.endsWith("/history")) return [then, { Origin, CreatedAt: UpdateStatus.StartedAt }];
     if (path !== "/tasks") return service(present ?? { UpdateStatus });
     const failed = options?.query.filters.includes("up-to-date")
       ? []
@@ -168,7 +167,7 @@ test.each([
 test("an earlier rollback with the time of a clock that was ahead is no failure", async () => {
   const before = { Spec: using("v1"), UpdatedAt: "2026-01-01T00:00Z" };
   const present = { Spec: using("v1"), UpdatedAt: "2026-01-03T00:00Z" };
-  await expect(waitAfterRollback({ before }, present, "update")).resolves.toBeUndefined();
+  await expect(waitAfterRollback({ before }, present, {})).resolves.toBeUndefined();
 });
 
 const GONE = {

@@ -11,7 +11,7 @@ import { streamPair } from "../lib/stream-pair.ts";
 import { tempFolder } from "../lib/temp-folder.ts";
 import { bench, createNodes, createTasks } from "./dispatch-bench.ts";
 
-const STEP = /host-w runs Skep 0\.5\.0, .* Upgrade every node to 0\.6\.0 first/;
+const STEP = /host-w runs Skep 0\.6\.0, .* Upgrade every node to 0\.7\.0 first/;
 
 describe("the only manager's first start in a cluster that is stored as 0.6.0", () => {
   async function upgraded() {

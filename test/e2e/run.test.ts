@@ -10,7 +10,7 @@ import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { HOSTS_NEED, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 90_000;
@@ -177,7 +177,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skep run:", LONG, () => {
   });
 });
 
-describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0"))(
+describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable(LAST_RELEASE))(
   "other nodes:",
   LONG,
   () => {
@@ -188,7 +188,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0"))(
       hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
       const [manager, old] = hosts.nodes;
       await old.stop();
-      old.program = await releaseProgram("0.6.0");
+      old.program = await releaseProgram(LAST_RELEASE);
       await old.start();
       for (const host of [manager, old])
         buildTestImages(host.engineAddress, findCommand("busybox"));
@@ -227,7 +227,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0"))(
       });
     });
 
-    test.concurrent("a worker of 0.6.0 takes a run", async () => {
+    test.concurrent("a worker of the last release takes a run", async () => {
       const result = await skep.sh("cd /; $RUN host-2 sh -c 'echo old; exit 2'");
       expect(result).toMatchObject({ code: 2, stdout: "old\n" });
     });

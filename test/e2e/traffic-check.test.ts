@@ -1,17 +1,17 @@
-/** Only the tasks that pass their traffic check get connections, also through a node of 0.6.0. */
+/** Only the tasks that pass their traffic check get connections, also through a node of the last release. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 
 const WAIT_MS = 60_000;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--stop-signal", "SIGKILL"];
 const ON_MANAGER = "--constraint=node.role==manager";
 /** Answers `/` with its host name, and `/primary` while that file exists. */
 const SERVER = "mkdir /w; hostname > /w/index.html; exec busybox httpd -f -p 80 -h /w";
-const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0");
+const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable(LAST_RELEASE);
 
 describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS }, () => {
   let hosts: Hosts;
@@ -22,7 +22,7 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
     hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
     [manager, old] = [hosts.first, hosts.node(1)];
     await old.stop();
-    old.program = await releaseProgram("0.6.0");
+    old.program = await releaseProgram(LAST_RELEASE);
     await old.start();
     for (const { engineAddress } of [manager, old]) buildTestImages(engineAddress);
     await hosts.init();

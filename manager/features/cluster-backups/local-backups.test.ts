@@ -87,7 +87,7 @@ test.each([
   await expect(read(keyOf(gone))).rejects.toThrow("the unlock key is wrong");
 });
 
-test.each(["0.6.0", "0.4.0"])(
+test.each(["0.7.0", "0.4.0"])(
   "the backup from before an upgrade from %s lacks what the new version writes next",
   async (from) => {
     const { store, files, backups, read } = await managerForTest();

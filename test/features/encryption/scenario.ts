@@ -5,13 +5,12 @@ import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { Capture } from "../../lib/capture.ts";
 import { SKEPD } from "../../lib/cluster.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
-import { releaseProgram } from "../../lib/release.ts";
+import { LAST_RELEASE, releaseProgram } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare, type Run } from "../../programs/program.ts";
 import { type Client, type Gaps, MARKER, serveEchoes, underLoad } from "./load.ts";
 import { READY_MS, Shop } from "./shop.ts";
 
-const PREVIOUS = "0.6.0";
 const SWITCH = ["settings", "set", "network-encryption", "on"] as const;
 const AIM_MS = 5_000;
 /** The load goes on for this time after a change, which the nodes apply after the command's end. */
@@ -77,9 +76,7 @@ async function showsMarker(scene: Scene, what: string): Promise<boolean> {
 
 async function upgrade(scene: Scene): Promise<void> {
   const { hosts, shop } = scene;
-  for (const host of hosts.nodes.slice(0, -1)) await restart(hosts, host);
-  await isRefused(scene, SWITCH, /host-4 runs Skep 0\.6\.0/);
-  await restart(hosts, hosts.node(3));
+  for (const host of hosts.nodes) await restart(hosts, host);
   assert.doesNotMatch(await hosts.first.skepOk(...shop.deploying()), /network/);
   assert.deepEqual(await shop.encryptedNetworks(), []);
   assert(await showsMarker(scene, "after the upgrade"), "a plain network hides the marker");
@@ -129,7 +126,7 @@ export const program = declare({
   options: {},
   async run(_options, run) {
     const engine = ["docker-28", "docker-28", "podman", "docker-28"] as const;
-    const release = await releaseProgram(PREVIOUS);
+    const release = await releaseProgram(LAST_RELEASE);
     const hosts = run.keep(await startHosts({ count: 4, managers: 3, engine, program: release }));
     hosts.image();
     await hosts.init();
@@ -146,7 +143,7 @@ export const program = declare({
       await shop.between("guest", hosts.node(2), "shop_default", "attached container to Podman"),
     ];
     const scene = { run, hosts, shop, clients };
-    await measure(scene, `on ${PREVIOUS}`, async () => {});
+    await measure(scene, `on ${LAST_RELEASE}`, async () => {});
     const containers = await shop.containers(staying);
 
     await upgrade(scene);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import type { Host } from "../../lib/hosts.ts";
 import { LONG } from "../../lib/later.ts";
-import { releaseProgram, releaseUnavailable } from "../../lib/release.ts";
+import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
 import { on, WAIT_MS, type World } from "./world.ts";
 
@@ -96,7 +96,7 @@ export function rules(use: () => World): void {
     );
   });
 
-  test.skipIf(releaseUnavailable("0.6.0"))(
+  test.skipIf(releaseUnavailable(LAST_RELEASE))(
     "a password's exceptions hold on both edges, also an older one, and no rollback opens the site",
     { ...LONG, timeout: 300_000 },
     async () => {
@@ -126,7 +126,7 @@ export function rules(use: () => World): void {
 
       const { program } = edge;
       try {
-        await restart(edge, await releaseProgram("0.6.0"));
+        await restart(edge, await releaseProgram(LAST_RELEASE));
         await answer(200, token);
         await answer(200, password);
       } finally {

@@ -14,7 +14,7 @@ export class FolderCluster extends VolumeCluster {
   override guard = undefined;
   /** Nodes whose folders have only placeholders. */
   readonly withoutData = new Set<string>();
-  /** Nodes that ignore the topic, as those of 0.6.0 do. */
+  /** Nodes that report nothing, as before their upgrade from 0.6.0. */
   readonly older = new Set<string>();
   #topics: HandTopics;
   readonly #watchers = new Map();

@@ -104,7 +104,7 @@ export const LOCAL_USERS: Sequences = {
       assert(await reaches(stage.manager, NOBODY, `http://${store}:${PRIVATE}/`));
       const ids = async () => (await stage.containers("shop_store")).map(({ id }) => id);
       const before = await ids();
-      for (const host of stage.hosts.nodes) await stage.upgrade(host);
+      await stage.upgradeAll();
       await check(stage);
       assert.deepEqual(await ids(), before);
     },

@@ -165,7 +165,6 @@ async function protectedPath(stage: Stage): Promise<void> {
     await answers(stage, "path.test/admin/", "403");
     await answers(stage, "path.test//admin/", "400");
   });
-  assert.ok((await stage.manager.api("/info")).Swarm.FeatureLevel < 7);
   await ok(stage.skep("http", "claim", "rm", "path.test/admin"));
   await answers(stage, "path.test/admin/", "200");
 }

@@ -231,7 +231,7 @@ export const EDITS: Sequences = {
   },
 
   "edit-after-upgrade": {
-    title: "data that 0.6.0 has left stay a problem, and it reads what `skep volume leave` stores",
+    title: "data that 0.6.0 has left stay a problem, until the user accepts or leaves them",
     hosts: { release: "0.6.0" },
     async play(stage) {
       const file = (volume: string) =>
@@ -247,11 +247,11 @@ export const EDITS: Sequences = {
       await stage.upgradeAll();
       await isRed(stage, /volume earlier_data.*skep service accept-data earlier_db/);
       await ok(stage.skep("service", "accept-data", "earlier_db"));
-      assert.match(await refused(oldUp("third")), /skep volume leave earlier_other/);
+      const up = () => stage.skepIn(file("third"), "up");
+      assert.match(await refused(up()), /skep volume leave earlier_other/);
       await ok(stage.skep("volume", "leave", "earlier_other"));
-      await stage.upgradeAll("0.6.0");
       await stage.upgradeAll();
-      await ok(oldUp("third"));
+      await ok(up());
       await isGreen(stage);
     },
   },

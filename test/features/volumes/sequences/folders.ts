@@ -2,10 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ApiClient } from "../../../../cli/connection/api-client.ts";
-import { findNewTies } from "../../../../cli/features/setup/upgrade/new-ties-driver.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
-import type { Host } from "../../../lib/hosts.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
@@ -92,22 +89,6 @@ async function surviveOutage(stage: Stage): Promise<void> {
   }
 }
 
-/** Asks as `skep upgrade` does, which reaches each skepd through ssh instead. */
-async function listedBeforeUpgrade(stage: Stage): Promise<readonly string[]> {
-  const apiAt = ({ name, host }: Host) =>
-    new ApiClient({ name, address: { kind: "unix", path: host.replace("unix://", "") } });
-  const manager = apiAt(stage.manager);
-  const nodes = await manager.call("/nodes");
-  const [services, tasks] = [await manager.call("/services"), await manager.call("/tasks")];
-  const apiOf = (id: string) => {
-    const hostname = nodes.find(({ ID }) => ID === id).Description.Hostname;
-    return apiAt(stage.hosts.nodes.find(({ name }) => name === hostname));
-  };
-  const signal = AbortSignal.timeout(4 * SOON_MS);
-  const ties = await findNewTies({ manager, apiOf, signal }, { nodes, services, tasks });
-  return ties.map((one) => [one.service, one.hostname, ...one.folders, ...one.volumes].join(" "));
-}
-
 export const FOLDERS: Sequences = {
   "written-folders": {
     title: "a task waits for the node of a folder that it has written, and others fail over",
@@ -131,29 +112,11 @@ export const FOLDERS: Sequences = {
     async play(stage) {
       await deployAll(stage, (folder, ...args) => ok(stage.releasedSkep("0.6.0", folder, ...args)));
       await writeRows(stage);
-      await stage.manager.dockerOk("node", "update", "--availability", "pause", "host-3");
-      await stage.manager.dockerOk(...createArgs("unnamed", "type=volume"));
-      await stage.container("unnamed");
-      await stage.manager.dockerOk("node", "update", "--availability", "active", "host-3");
-      assert.deepEqual(await listedBeforeUpgrade(stage), [
-        "bound_db host-2 /srv/bound",
-        "by-hand host-2 /srv/by-hand",
-        "single host-2 /srv/service",
-        "swarm_db host-2 /srv/stack",
-        "swarm_unused host-2 /srv/unused",
-        "unnamed host-2 /d",
-      ]);
       const ids = () => stage.host(2).engine("ps", "-q");
       const before = await ids();
-      // An old agent under a new leader, then new agents under an old leader that reads the homes.
-      await stage.upgrade(stage.manager);
-      for (const number of [2, 3]) await stage.upgrade(stage.host(number));
-      await homesAreListed(stage);
-      await stage.upgrade(stage.manager, "0.6.0");
-      await stage.upgrade(stage.manager);
+      await stage.upgradeAll();
       await homesAreListed(stage);
       assert.equal(await ids(), before);
-      await stage.upgrade(stage.host(2), "0.6.0");
       await ok(stage.skep("service", "restart", "single"));
       await stage.container("single", stage.host(2));
       await surviveOutage(stage);

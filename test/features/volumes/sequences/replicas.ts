@@ -166,11 +166,6 @@ export const REPLICAS: Sequences = {
       }
       await isGreen(stage);
       assert.doesNotMatch(await ok(stage.skep("status")), /each other's files/);
-
-      const after = await containers();
-      await stage.upgradeAll("0.6.0");
-      await old("/", "service", "ls");
-      assert.deepEqual(await containers(), after);
     },
   },
 };

@@ -201,14 +201,12 @@ export const WRITTEN_VOLUMES: Sequences = {
       const before = await ids();
       await manager.dockerOk("node", "update", "--availability", "active", other.name);
       await stage.exec("written", "touch /public/upload");
-      for (const host of stage.hosts.nodes) await stage.upgrade(host);
+      await stage.upgradeAll();
       await eventually("the volume is adopted", SOON_MS, () => mountsOf(stage, "written"));
       assert.deepEqual([await ids(), await mountsOf(stage, "unwritten")], [before, ""]);
 
-      await stage.upgrade(manager, "0.6.0");
       await crash(stage, "written");
       assert.equal(await stage.exec("written", "ls /public | xargs"), "index upload");
-      await stage.upgrade(manager);
       await home.powerOff();
       await eventually("the service without data fails over", 4 * SOON_MS, () =>
         stage.container("unwritten", other),
