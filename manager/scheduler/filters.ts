@@ -7,7 +7,7 @@
 import { GPU } from "../../shared/domain/devices/node-devices.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
-import { type Mount, TASK_SPEC, type TaskSpec } from "../../shared/domain/spec.ts";
+import type { Mount, TaskSpec } from "../../shared/domain/spec.ts";
 import {
   type Constraint,
   matchesConstraint,
@@ -19,7 +19,6 @@ import type { FilterName, NodeRefusal } from "../../shared/domain/task-reasons/p
 import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { type GenericNeed, hasEnough } from "./generic-resources.ts";
-import { levelFilter } from "./level-filter.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
 /** A filter's name, or `maxReplicas`: the service's own limit. */
@@ -158,7 +157,6 @@ const FILTERS: readonly AnyFilter[] = [
       node.description?.wireguardPublicKey === undefined && node.description?.runtime !== "fake",
     detail: () => "encrypted networks need WireGuard, which it lacks",
   }),
-  filter(levelFilter(TASK_SPEC)),
   filter(CONTAINER_FILTER),
   filter(DEVICE_FILTER),
 ];

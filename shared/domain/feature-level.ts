@@ -66,7 +66,7 @@ export function runsVersion(version: string | undefined): string {
 }
 
 /** The fields of a document that have a level. `above` leads to the document. */
-export function featuresOfShape(shape: Shape, above: readonly string[] = []): readonly Feature[] {
+export function featuresOfShape(shape: Shape, above: readonly string[]): readonly Feature[] {
   const within = (one: Shape, path: readonly string[]): readonly Feature[] => {
     if (one.kind === "list") return within(one.of, path);
     if (one.kind !== "object") return [];

@@ -19,6 +19,7 @@ const REFUSALS = {
   networks: "cluster networks are unavailable on #",
   address: "no address for the cluster's networks on #",
   encryption: "encrypted networks need WireGuard, missing on #",
+  /** No filter has this name, but tasks of earlier releases have stored it. */
   level: "Skep is too old for this task on #",
   container: "devices and engine options need a container engine, missing on #",
   devices: "missing device, GPU or runtime on #",
