@@ -9,7 +9,7 @@ import { START } from "./scripts.ts";
 import { DOWN, LEADS, manager, problem, service, task, UNREACHABLE, worker } from "./testing.ts";
 import { stepBetween } from "./versions.ts";
 
-const OLD = { SkepVersion: "0.5.0" };
+const OLD = { SkepVersion: "0.6.0" };
 
 function cluster(more: Partial<Cluster> = {}): Cluster {
   const { nodes = [manager("a")], services = [service("web")], tasks = [task("web", "a")] } = more;
@@ -42,30 +42,30 @@ describe("the plan", () => {
     expect(inOrder(nodes).map(({ ID }) => ID)).toEqual(["b", "c", "a", "w2", "w10"]);
   });
 
-  test.each(["0.6.0", "0.7.0"])("refuses %s beside an older node, also one that is down", (to) => {
+  test.each(["0.7.0", "0.8.0"])("refuses %s beside an older node, also one that is down", (to) => {
     const nodes = [
-      manager("a", { SkepVersion: "0.6.0" }),
+      manager("a", { SkepVersion: "0.7.0" }),
       worker("v", OLD),
       worker("w", { ...DOWN, SkepVersion: "" }),
     ];
     expect(versionObstacles(nodes, to)).toEqual([
-      expect.stringMatching(/^v runs Skep 0\.5\.0, and .* Upgrade every node to 0\.6\.0 first/),
-      expect.stringMatching(/^w runs a Skep before 0\.6\.0, and /),
+      expect.stringMatching(/^v runs Skep 0\.6\.0, and .* Upgrade every node to 0\.7\.0 first/),
+      expect.stringMatching(/^w runs a Skep before 0\.7\.0, and /),
     ]);
   });
 
   test.each([
-    [worker("w", OLD), /by hand, or run `skep upgrade` with the skep of 0\.6\.0\.$/],
+    [worker("w", OLD), /by hand, or run `skep upgrade` with the skep of 0\.7\.0\.$/],
     [worker("w", { SkepVersion: "0.2.0" }), /Install each package by hand\.$/],
     [worker("w", { ...OLD, ...DOWN }), /gone for good: `skep node rm w`\.$/],
     [manager("m", { ...OLD, ...DOWN }), /`skep node demote m`, then `skep node rm m`\.$/],
   ])("names a step that works for an older node (%#)", (node, step) => {
-    expect(versionObstacles([node], "0.7.0").map(String)).toEqual([expect.stringMatching(step)]);
+    expect(versionObstacles([node], "0.8.0").map(String)).toEqual([expect.stringMatching(step)]);
   });
 
   test("refuses a package that would skip a version", () => {
-    expect(versionObstacles([manager("a", { SkepVersion: "0.6.0" })], "0.8.0")).toEqual([
-      "a runs Skep 0.6.0, and 0.8.0 would skip a version. Upgrade it to 0.7 first.",
+    expect(versionObstacles([manager("a", { SkepVersion: "0.7.0" })], "0.9.0")).toEqual([
+      "a runs Skep 0.7.0, and 0.9.0 would skip a version. Upgrade it to 0.8 first.",
     ]);
   });
 
@@ -81,13 +81,41 @@ describe("the plan", () => {
   test("names a single manager, autolock and the problems that exist already", () => {
     const text = planText({
       cluster: cluster({ nodes: [manager("a", OLD)], problems: [problem("disk", { node: "a" })] }),
-      version: "0.6.0",
+      version: "0.7.0",
       addresses: new Map([["a", "root@a"]]),
       backupFile: "/backup",
       isAutolocked: true,
     });
-    expect(text).toMatch(/root@a +0.5.0 -> 0.6.0\n.*\/backup.*\nWith one manager.*\nAutolock/);
+    expect(text).toMatch(
+      /root@a +0.6.0 -> 0.7.0\n.*\/backup.*\n(.*\n){3}With one manager.*\nAutolock/,
+    );
     expect(text).toMatch(/exist already.*\n {2}- a problem of the kind disk\n$/);
+  });
+
+  const planFor = (version: string, isLevelHeld: boolean): string =>
+    planText({
+      cluster: cluster({ nodes: [manager("a", { SkepVersion: "0.7.0" })] }),
+      version,
+      addresses: new Map([["a", "root@a"]]),
+      isLevelHeld,
+    });
+
+  test("says how long a node can go back, what leads back afterwards, and the setting", () => {
+    expect(planFor("0.8.0", false)).toContain(
+      "The feature level rises when all nodes have run 0.8.0 for 10 minutes. Until then, a node can go back to 0.7.0.\n" +
+        "After that, the only way back is to restore the backup from before this upgrade.\n" +
+        "To try longer, run `skep settings set feature-level hold`.\n",
+    );
+  });
+
+  test("says how to release a level that is held", () => {
+    const text = planFor("0.8.0", true);
+    expect(text).toContain("is held. After `skep settings set feature-level auto`, it rises when");
+    expect(text).not.toContain("feature-level hold");
+  });
+
+  test("says nothing of the level for a patch release", () => {
+    expect(planFor("0.7.1", false)).not.toContain("level");
   });
 });
 
@@ -102,7 +130,7 @@ describe("after its upgrade, a node", () => {
 
   test.each<[string, Partial<Cluster>, Partial<Cluster>, string | undefined]>([
     ["is well if nothing has changed", {}, {}, undefined],
-    ["must report the version", {}, { nodes: [manager("a", OLD)] }, "reports Skep 0.5.0"],
+    ["must report the version", {}, { nodes: [manager("a", OLD)] }, "reports Skep 0.6.0"],
     ["must be reachable", {}, { nodes: [manager("a", UNREACHABLE)] }, "don't reach it"],
     ["must keep its tasks", {}, { tasks: failed }, "a task of web has ended"],
     ["must serve again", { http: edge("running") }, { http: edge("failed") }, "edge is failed"],
@@ -137,7 +165,7 @@ describe("after its upgrade, a node", () => {
       undefined,
     ],
   ])("%s", (_name, before, now, words) => {
-    const trouble = troubleAfter(cluster(before), cluster(now), "a", "0.6.0");
+    const trouble = troubleAfter(cluster(before), cluster(now), "a", "0.7.0");
     expect(trouble?.text).toEqual(words && expect.stringContaining(words));
   });
 });
@@ -148,16 +176,16 @@ test("a second run does not go past a node that has the version and is not well"
     { ...problem("disk", { node: "a" }), severity: "warning" as const },
     { ...problem("engine", { node: "c" }), severity: "critical" as const },
   ];
-  expect(unwellAmong(cluster({ nodes, problems }), nodes, "0.6.0")).toEqual([
-    "b has Skep 0.6.0 already, but it is down.",
-    "c has Skep 0.6.0 already, but a problem of the kind engine.",
+  expect(unwellAmong(cluster({ nodes, problems }), nodes, "0.7.0")).toEqual([
+    "b has Skep 0.7.0 already, but it is down.",
+    "c has Skep 0.7.0 already, but a problem of the kind engine.",
   ]);
 });
 
 test("a second run does not take a list of problems that is out of date for an empty one", () => {
   const nodes = [manager("a"), worker("b", OLD)];
-  expect(unwellAmong(cluster({ nodes, isSettling: true }), nodes, "0.6.0")).toEqual([
-    "a has Skep 0.6.0 already, but the managers' list of problems is not up to date.",
+  expect(unwellAmong(cluster({ nodes, isSettling: true }), nodes, "0.7.0")).toEqual([
+    "a has Skep 0.7.0 already, but the managers' list of problems is not up to date.",
   ]);
 });
 
@@ -182,14 +210,14 @@ describe("a machine's answer", () => {
     ["saving \ninstalling \nupgraded \n", undefined],
     [
       "rolling-back \nrolled-back Error: no \u001b[2J\n",
-      /does not start \(Error: no [^\p{Cc}]*0.5.0 runs again/u,
+      /does not start \(Error: no [^\p{Cc}]*0.6.0 runs again/u,
     ],
-    ["broken \n", /rollback to 0.5.0 has failed too/],
+    ["broken \n", /rollback to 0.6.0 has failed too/],
     ["unchanged apt failed: E: full\n", /^nothing was installed: apt failed: E: full/],
     ["installing \n", /cut off/],
     ["", /cut off/],
   ])("%j", (output, words) => {
-    expect(failureOf(output, "0.5.0", "0.6.0")).toEqual(words && expect.stringMatching(words));
+    expect(failureOf(output, "0.6.0", "0.7.0")).toEqual(words && expect.stringMatching(words));
   });
 
   test("says how Skep was installed", () => {

@@ -1,6 +1,7 @@
 /** Decides whether a cluster can be upgraded, and in which order, and words the plan. */
 
 import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
+import { RISE_AFTER_MINUTES } from "../../../../shared/domain/level-hold.ts";
 import { isTooOld, PREVIOUS_RELEASE, tooOldText } from "../../../../shared/domain/live-peers.ts";
 import { removalOf } from "../../../../shared/domain/nodes/node-removal.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
@@ -99,6 +100,7 @@ export interface UpgradePlan {
   /** Undefined if the managers' local backups are enough. */
   readonly backupFile: string | undefined;
   readonly isAutolocked: boolean;
+  readonly isLevelHeld: boolean;
 }
 
 const COLUMNS = { Node: "NODE", Role: "ROLE", Machine: "MACHINE", Version: "VERSION" };
@@ -121,6 +123,7 @@ export function planText(plan: UpgradePlan): string {
       : `Skep saves the cluster's state in ${backupFile}`;
   const lines = [
     `${saves}, and then restarts skepd on one node at a time. Containers keep running.`,
+    ...downgradeLines(plan),
     restartsManager &&
       managers < 3 &&
       `With ${managers === 1 ? "one manager" : "two managers"}, the cluster takes no command and replaces no task while a manager restarts.`,
@@ -132,6 +135,20 @@ export function planText(plan: UpgradePlan): string {
   ];
   const escaped = lines.filter((line) => typeof line === "string").map(escapedLine);
   return `${table(rows, COLUMNS)}${escaped.join("\n")}\n`;
+}
+
+/** A patch release brings no new level, so its nodes can always go back. */
+function downgradeLines({ cluster, version, isLevelHeld }: UpgradePlan): readonly string[] {
+  const old = cluster.nodes.map(versionOf).find((own) => seriesAfter(own) !== seriesAfter(version));
+  if (old === undefined) return [];
+  const rise = isLevelHeld
+    ? "The feature level is held. After `skep settings set feature-level auto`, it rises"
+    : "The feature level rises";
+  return [
+    `${rise} when all nodes have run ${version} for ${RISE_AFTER_MINUTES} minutes. Until then, a node can go back to ${old}.`,
+    "After that, the only way back is to restore the backup from before this upgrade.",
+    ...(isLevelHeld ? [] : ["To try longer, run `skep settings set feature-level hold`."]),
+  ];
 }
 
 export function troublesOf({ problems, verdicts }: Cluster): readonly string[] {

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { isLevelHeld } from "../../../../shared/domain/level-hold.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -130,7 +131,8 @@ async function carryOut(
   const isAutolocked = Spec?.EncryptionConfig?.AutoLockManagers === true;
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));
-  say(context, planText({ cluster, version, addresses, backupFile, isAutolocked }));
+  const plan = { cluster, version, addresses, backupFile, isAutolocked };
+  say(context, planText({ ...plan, isLevelHeld: isLevelHeld(Spec) }));
   if (options.dryRun) return;
   const count = taken.length === 1 ? "1 node" : `${taken.length} nodes`;
   if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);
