@@ -103,7 +103,7 @@ describe("a worker that comes back with 0.6.0", () => {
     expect(stored()).toMatchObject({
       description: { skepVersion: "0.6.0" },
       status: {
-        message: "it runs Skep 0.6.0, which is too old: upgrade it to Skep 0.7.0 or later",
+        message: "it runs Skep 0.6.0, which is too old: upgrade it to Skep 0.8.0 or later",
       },
     });
     await clock.advance(125_000);

@@ -28,7 +28,8 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
   let far: Host;
 
   beforeAll(async () => {
-    hosts = await startHosts({ count: 2, hoster: { mtu: 1280 } });
+    const program = await releaseProgram(LAST_RELEASE);
+    hosts = await startHosts({ count: 2, hoster: { mtu: 1280 }, program });
     [near, far] = hosts.nodes;
     await (await startInternet(hosts)).names.point("outside.test", "192.0.2.7");
     await far.runOk("ip", "route", "add", "10.1.1.0/24", "dev", "eth1", "table", "52");
@@ -36,7 +37,6 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     await hosts.init();
     for (const [name, option] of Object.entries(NETWORKS))
       await createNetwork(name, "--ipv6", `--opt=${option}`);
-    await restartAll(await releaseProgram(LAST_RELEASE));
     await Promise.all([create("asker", near, []), create("web", far, PORTS)]);
     await serveEchoes(await inside(far), ECHO, hosts.folder);
   }, 400_000);

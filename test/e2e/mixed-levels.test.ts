@@ -1,24 +1,28 @@
-/** Runs a release beside this build: neither may store what the other would read differently. */
+/** Runs the last release beside this build until the level rises, and refuses it afterwards. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { BASE_LEVEL, FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { MINUTE_MS } from "../../shared/util/time-units.ts";
 import { addressFlags, SKEPD, TestCluster, type TestNode, wipe } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
-const WAIT_MS = 30_000;
+const WAIT = { timeout: 30_000, interval: 200 };
+const WAIT_MS = WAIT.timeout;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--name", "db"];
 const LABELS = { "skep.backup": "none" };
 const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
 const IDLE = ["--replicas=0", "busybox"];
 const NEEDS_NEW = `uses feature level ${FEATURE_LEVEL}`;
-const USE_NEW = ["service", "update", "--detach", "--label-add", "skep.api=full", "db"];
+const STAYS = `${BASE_LEVEL}, does not rise to ${FEATURE_LEVEL} while`;
+const SHIFT_UPTIME = fileURLToPath(new URL("../lib/shift-uptime.cjs", import.meta.url));
 
-const skipped = unavailable("docker") || releaseUnavailable("0.6.0");
+const skipped = unavailable("docker") || releaseUnavailable(LAST_RELEASE);
 
 async function restart(node: TestNode, program: string): Promise<void> {
   await node.stop();
@@ -32,14 +36,43 @@ const logs = (node: TestNode, words: string): Promise<boolean> =>
 describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
+  let shiftMs = 0;
   const manager = (number: number): TestNode => cluster.named(`manager-${number}`);
   const worker = (): TestNode => cluster.named("worker-1");
 
   beforeAll(async () => {
-    release = await releaseProgram("0.6.0");
+    release = await releaseProgram(LAST_RELEASE);
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
+    pass(0);
+    const preload = [`NODE_OPTIONS=--require=${SHIFT_UPTIME}`, `SHIFT_UPTIME_FILE=${shiftFile()}`];
+    for (const node of cluster.nodes) node.environment = preload;
   }, 600_000);
   afterAll(() => cluster?.stop());
+
+  const shiftFile = (): string => join(cluster.folder, "uptime-shift");
+
+  function pass(minutes: number): void {
+    shiftMs += minutes * MINUTE_MS;
+    writeFileSync(`${shiftFile()}.next`, String(shiftMs));
+    renameSync(`${shiftFile()}.next`, shiftFile());
+  }
+
+  const levelAt = async (node: TestNode): Promise<string | undefined> =>
+    /^Level: +(.*)$/m.exec(await node.skepOk("info"))?.[1];
+
+  async function allManagersSay(text: string): Promise<void> {
+    for (const number of [1, 2, 3])
+      await expect.poll(() => levelAt(manager(number)), WAIT).toBe(text);
+  }
+
+  async function joinAnew(program: string) {
+    await worker().stop();
+    wipe(worker());
+    await restart(worker(), program);
+    const token = await manager(2).dockerOk("swarm", "join-token", "--quiet", "worker");
+    const join = ["swarm", "join", "--token", token, ...addressFlags(worker())];
+    return worker().docker(...join, manager(2).controlAddr);
+  }
 
   const levels = async (): Promise<readonly string[]> => {
     const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}} {{.Level}}";
@@ -64,17 +97,18 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   const labelsAt = async (node: TestNode): Promise<unknown> =>
     JSON.parse(await node.dockerOk("service", "inspect", "--format={{json .Spec.Labels}}", "db"));
 
+  test("the last release keeps the setting that holds the level", async () => {
+    await manager(1).skepOk("settings", "set", "feature-level", "hold");
+    await manager(1).dockerOk("swarm", "update", "--task-history-limit=3");
+    expect(await manager(1).skepOk("settings", "get", "feature-level")).toBe("hold");
+  });
+
   test("a new follower forwards a label of the old leader's level", async () => {
     await upgrade(manager(2));
     expect(await cluster.leader()).not.toBe(manager(2));
-    expect(await levels()).toContain("manager-1 Ready 0.6.0 6");
+    expect(await levels()).toContain(`manager-1 Ready ${LAST_RELEASE} ${BASE_LEVEL}`);
     await manager(2).dockerOk(...LABELLED, ...IDLE);
     expect(await labelsAt(manager(1))).toEqual(LABELS);
-  });
-
-  test("a label of this build's level waits for the older managers", async () => {
-    const { stderr } = await manager(2).docker(...USE_NEW);
-    expect(stderr).toContain("manager-1 runs Skep 0.6.0 (level 6)");
   });
 
   test("a manager that was downgraded unseen takes what the new ones have stored", async () => {
@@ -83,39 +117,52 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await manager(3).stop();
     await cluster.leader();
     await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
-    expect(await manager(2).skepOk("info")).toMatch(/^Level: +6$/m);
     await restart(manager(3), release);
-    await expect
-      .poll(() => labelsAt(manager(3)), { timeout: WAIT_MS })
-      .toEqual({ a: "b", ...LABELS });
+    await expect.poll(() => labelsAt(manager(3)), WAIT).toEqual({ a: "b", ...LABELS });
     expect(manager(3).log()).not.toContain("every manager skips it");
   });
 
   test("a worker of the previous release becomes a manager", async () => {
     await manager(2).dockerOk("node", "promote", "worker-1");
-    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await expect.poll(() => labelsAt(worker()), WAIT).toMatchObject(LABELS);
   });
 
-  test("0.6.0 opens a backup of this build, and its restored data", async () => {
+  test("the last release opens a backup of this build, and its restored data", async () => {
     await manager(2).dockerOk("node", "demote", "worker-1");
     await eventually("the demoted worker is removed", WAIT_MS, () =>
       manager(2).dockerOk("node", "rm", "--force", "worker-1"),
     );
-    const file = join(cluster.folder, "level-6.backup");
+    const file = join(cluster.folder, "before-rise.backup");
     await manager(2).skepOk("backup", "create", file);
     await restoreOnWorker(file, SKEPD);
     await restart(worker(), release);
-    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await expect.poll(() => labelsAt(worker()), WAIT).toMatchObject(LABELS);
     await restoreOnWorker(file, release);
-    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await expect.poll(() => labelsAt(worker()), WAIT).toMatchObject(LABELS);
     await worker().stop();
   });
 
-  test("after a new feature, 0.6.0 refuses a manager's data, says why, and changes nothing", async () => {
+  test("the setting holds the level, and then a worker of the last release does", async () => {
+    await upgrade(manager(3));
+    pass(60);
+    await allManagersSay(`${STAYS} the setting feature-level is hold`);
+    expect(await joinAnew(release)).toMatchObject({ code: 0 });
+    await manager(2).skepOk("settings", "set", "feature-level", "auto");
+    pass(60);
+    await allManagersSay(`${STAYS} worker-1 runs Skep ${LAST_RELEASE} (level ${BASE_LEVEL})`);
+  });
+
+  test("the level rises ten minutes after the last node's upgrade", async () => {
+    await upgrade(worker());
+    await allManagersSay(`${BASE_LEVEL}, rises to ${FEATURE_LEVEL} in 10 min`);
+    pass(8);
+    await allManagersSay(`${BASE_LEVEL}, rises to ${FEATURE_LEVEL} in 2 min`);
+    pass(2);
+    await allManagersSay(`${FEATURE_LEVEL}`);
+  });
+
+  test("then the last release refuses a manager's data, says why, and changes nothing", async () => {
     const node = manager(3);
-    await upgrade(node);
-    await eventually("the label is taken", WAIT_MS, () => manager(2).dockerOk(...USE_NEW));
-    await expect.poll(() => labelsAt(node), { timeout: WAIT_MS }).toHaveProperty(["skep.api"]);
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
     await restart(node, release);
@@ -125,12 +172,32 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await upgrade(node);
   });
 
-  test("after a new feature, 0.6.0 refuses the backup", async () => {
-    const file = join(cluster.folder, "level-7.backup");
+  test("then a worker of the last release is refused, whether it returns or joins", async () => {
+    await restart(worker(), release);
+    const format = "--format={{.Status.State}}: {{.Status.Message}}";
+    await expect
+      .poll(() => manager(2).dockerOk("node", "inspect", format, "worker-1"), WAIT)
+      .toMatch(`disconnected: it runs Skep ${LAST_RELEASE}, which is too old: upgrade it`);
+    await upgrade(worker());
+    expect((await joinAnew(release)).stderr).toContain(NEEDS_NEW);
+  });
+
+  test("then the last release restores only the backup from before the upgrade", async () => {
+    const file = join(cluster.folder, "exported.backup");
     await manager(2).skepOk("backup", "create", file);
     await expect(restoreOnWorker(file, release)).rejects.toThrow(
       `this state needs feature level ${FEATURE_LEVEL}`,
     );
+    const backups = await manager(1).api("/skep/v1/backup/local");
+    const { Name } = backups.find(({ UpgradeFrom }) => UpgradeFrom === LAST_RELEASE);
+    await manager(1).skepOk("backup", "export", "--force", Name, file);
+    await restoreOnWorker(file, release);
+    await expect.poll(() => labelsAt(worker()), WAIT).toEqual(LABELS);
+  });
+
+  test("this build restores that backup at its level, which the former nodes hold", async () => {
+    await restoreOnWorker(join(cluster.folder, "exported.backup"), SKEPD);
+    await expect.poll(() => levelAt(worker()), WAIT).toContain(STAYS);
   });
 });
 

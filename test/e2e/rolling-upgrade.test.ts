@@ -11,7 +11,7 @@ import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
-const PREVIOUS = "0.6.0";
+const PREVIOUS = "0.7.0";
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
@@ -138,7 +138,7 @@ describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 
     const echoed = await echoes();
     await eventually("the connection goes on", READY_MS, async () => (await echoes()) > echoed + 3);
     expect(await containers()).toEqual(before);
-    expect(await hosts.first.skepOk("info")).toMatch(/^Level: +6$/m);
+    expect(await hosts.first.skepOk("info")).toMatch(/^Level: +7\b/m);
     const { length } = await lookups();
     await eventually("names resolve", READY_MS, async () =>
       (await lookups()).includes("0", length),
@@ -152,13 +152,13 @@ describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 
   });
 });
 
-const lacksOlder = unavailable("docker") || releaseUnavailable("0.5.0", PREVIOUS);
+const lacksOlder = unavailable("docker") || releaseUnavailable("0.6.0", PREVIOUS);
 
 describe.skipIf(lacksOlder)(
-  "by hand, beside a node of 0.5.0",
+  "by hand, beside a node of 0.6.0",
   { ...LONG, timeout: 300_000 },
   () => {
-    const STEP = `runs Skep 0.5.0, and Skep ${SKEP_VERSION} works only with 0.6.0 or later. Upgrade every node to 0.6.0 first`;
+    const STEP = `runs Skep 0.6.0, and Skep ${SKEP_VERSION} works only with 0.7.0 or later. Upgrade every node to 0.7.0 first`;
     const SOON_MS = 60_000;
 
     const install = async (node: TestNode, program: string): Promise<void> => {
@@ -179,9 +179,9 @@ describe.skipIf(lacksOlder)(
         return error.includes(STEP) && other.test(error);
       });
 
-    /** A cluster of 0.5.0 whose worker has a task that could run anywhere. */
+    /** A cluster of 0.6.0 whose worker has a task that could run anywhere. */
     async function oldCluster(managers: number) {
-      const old = await releaseProgram("0.5.0");
+      const old = await releaseProgram("0.6.0");
       const cluster = await TestCluster.start({ managers, workers: 1, program: old });
       onTestFinished(() => cluster.stop());
       const { first } = cluster;
@@ -205,11 +205,11 @@ describe.skipIf(lacksOlder)(
       await install(manager, SKEPD);
       await refuses(manager, /worker-1 runs/);
       await install(manager, old);
-      await shows(manager, "worker-1 Ready 0.5.0");
+      await shows(manager, "worker-1 Ready 0.6.0");
       expect(await tasksAt(manager)).toBe(tasks);
     });
 
-    test("a follower names an old node, and under a leader of 0.6.0 an old worker", async () => {
+    test("a follower names an old node, and under a leader of 0.7.0 an old worker", async () => {
       const { cluster, old, tasks } = await oldCluster(3);
       const managers = cluster.nodes.slice(0, 3);
       const follower = async (): Promise<TestNode> => {
@@ -220,7 +220,7 @@ describe.skipIf(lacksOlder)(
       await install(early, SKEPD);
       await refuses(early, /(manager|worker)-\d runs/);
       await install(early, old);
-      await shows(early, `${early.name} Ready 0.5.0`);
+      await shows(early, `${early.name} Ready 0.6.0`);
 
       for (const manager of managers) {
         await install(manager, await releaseProgram(PREVIOUS));
@@ -246,10 +246,10 @@ describe.skipIf(lacksOlder)(
       }
       expect(await tasksAt(first)).toBe(tasks);
 
-      // Nobody has used a feature, but the leader has stored what 0.5.0 would misread.
+      // Nobody has used a feature, but the leader has stored what 0.6.0 would misread.
       await install(first, old);
-      await eventually("0.5.0 refuses the data", SOON_MS, () =>
-        first.log().includes("uses feature level 6"),
+      await eventually("0.6.0 refuses the data", SOON_MS, () =>
+        first.log().includes("uses feature level 7"),
       );
     });
 
@@ -264,7 +264,7 @@ describe.skipIf(lacksOlder)(
         eventually("the worker's status says why", SOON_MS, async () => {
           const format = "--format={{.Status.State}}: {{.Status.Message}}";
           const status = await manager.dockerOk("node", "inspect", format, worker.name);
-          return status.startsWith("disconnected: it runs Skep 0.5.0, which is too old");
+          return status.startsWith("disconnected: it runs Skep 0.6.0, which is too old");
         });
       await isRefused();
       await install(manager, SKEPD);

@@ -69,6 +69,6 @@ test.each([
     adoptState(state, node("new", "manager"), 50);
     const all = [...state.all("access"), ...clusterOf(state, "c1").uiTokens];
     expect(all.map(({ waits }) => waits)).toEqual(waiting);
-    expect(state.level).toBe(6);
+    expect(state.level).toBe(7);
   },
 );

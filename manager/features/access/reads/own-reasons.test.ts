@@ -13,7 +13,6 @@ import { mayNameOthers } from "./own-reasons.ts";
 import { START_MS, teamsForTest } from "./testing.ts";
 import { visibleTo } from "./visible.ts";
 
-/** Only level 5 has this kind, so a write of it raises the level in use. */
 const mountRecord = decodeMountRecord({ id: "m", meta: META });
 const volumes = ["shop_data"];
 const healthy = (service) => ({ service, condition: "healthy" });
