@@ -1,7 +1,7 @@
 /**
- * For 0.7.0: it has no fields for these facts, and keeps them in labels and lists. Nobody asks for
- * them, so storing one must not raise the level in use. Below level 8 the store therefore writes
- * that release's forms, from which shared/domain/migration/disguises.ts reads the fields again.
+ * For 0.7.0: it has no fields for these facts, and keeps them in labels and lists. Below level 8
+ * the store writes that release's forms, so that its managers read them and a node can go back.
+ * shared/domain/migration/disguises.ts reads the fields from those forms.
  */
 import {
   CLAIMS_LABEL,
@@ -48,7 +48,7 @@ const DISGUISES: { readonly [T in TableName]?: (object: Tables[T]) => Tables[T] 
   stackVersion: (version) => withStackSpecs(version, toSharedHomeLabel),
 };
 
-/** @param level the level in use */
+/** @param level the cluster's level */
 export function storable<T extends TableName>(
   table: T,
   object: Tables[T],
