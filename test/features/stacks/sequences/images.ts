@@ -244,7 +244,7 @@ async function afterUpgrade(stage: Stage): Promise<void> {
   const compose = { services: { web: BUILT, worker: { ...IDLE, image: "kept-web" } } };
   const folder = builtProject(stage, "kept", "one", { compose });
   await ok(stage.releasedSkep("0.5.0", folder, "up"));
-  assert.match(await refused(stage.skepIn(folder, "up")), /works only with 0\.6\.0 or later/);
+  assert.match(await refused(stage.skepIn(folder, "up")), /works only with 0\.7\.0 or later/);
   await stage.upgradeAll();
   assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
   assert.equal((await tagsOf(stage)).match(/^skep-build:/gm)?.length, 1, "one mark, and no hold");
