@@ -85,6 +85,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   manager: [
     ["raft", "topics"],
     ["store"],
+    ["judge"],
     ["ca", "allocator", "volumes"],
     ["scheduler"],
     ["orchestrator"],

@@ -1,9 +1,9 @@
 /** Actions are the writes that Docker's API lacks. The leader parses and runs them. */
 
-import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, parseJson, refuse, type Shape } from "../../shared/util/document.ts";
+import type { Review } from "../judge/review.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
@@ -15,7 +15,7 @@ export interface ActionContext {
   readonly client: string;
   readonly features: readonly ManagerFeature[];
   readonly views: ViewReader;
-  readonly guard?: Guard | undefined;
+  readonly review: Review;
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: most actions return nothing
@@ -49,19 +49,6 @@ export type ClusterAction = (document: unknown) => ClusterAct;
 export type AnsweringAction<Answer> = (
   document: unknown,
 ) => ClusterAct<{ readonly answer: Answer }>;
-
-/**
- * An action throws this if it needs answers from nodes, for which no transaction may wait. The
- * leader calls `ask`, and runs the action again.
- */
-export class AskFirst extends Error {
-  readonly ask: (signal: AbortSignal) => Promise<unknown>;
-
-  constructor(ask: AskFirst["ask"]) {
-    super("the action needs answers from nodes");
-    this.ask = ask;
-  }
-}
 
 /** Makes an action whose arguments have this shape. */
 export function serviceAction<Arguments>(

@@ -4,7 +4,6 @@
  */
 
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
-import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
@@ -14,6 +13,7 @@ import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Check } from "../checks/finding.ts";
+import type { ChangeRule } from "../judge/change.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
@@ -44,8 +44,10 @@ export interface ManagerFeature {
   readonly check?: ServiceCheck;
   /** Returns warnings for a service whose spec a stack's deploy leaves as it is, but not its secrets. */
   readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly string[];
-  /** Runs when a client takes a single service back to an earlier spec. */
-  readonly checkRollback?: RollbackCheck;
+  /** Returns warnings when a client takes a single service back to an earlier spec. */
+  readonly checkRollback?: (tx: ReadTx, spec: ServiceSpec, stored: Service) => readonly string[];
+  /** These ask about a harmful change, or refuse it, whichever route it takes (../judge/README.md). */
+  readonly rules?: readonly ChangeRule[];
   /**
    * Gets the service that a client's create or update is about to store, and returns the service
    * to store. It throws a ClusterError to refuse the request.
@@ -74,8 +76,13 @@ export interface ManagerFeature {
   readonly checkSecret?: (tx: ReadTx, write: SecretWrite) => void;
   /** Throws a ClusterError to refuse a client's update of the cluster's spec. */
   readonly checkCluster?: (tx: ReadTx, spec: SwarmSpec, stored: SwarmSpec) => void;
-  /** Called once for each update of the cluster's spec. The result runs in its transaction. */
-  readonly followCluster?: () => ClusterFollower;
+  /** Writes what follows from a client's update of the cluster's spec. It may refuse that too. */
+  readonly followCluster?: (
+    tx: WriteTx,
+    spec: SwarmSpec,
+    stored: SwarmSpec,
+    views: ViewReader,
+  ) => void;
   /** These find the feature's problems and notices for `skep status` (../checks/README.md). */
   readonly problemChecks?: readonly Check[];
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
@@ -122,7 +129,7 @@ export interface ManagerFeature {
 }
 
 /**
- * Throws a ClusterError to refuse. A rule that is newer than a release must accept what `stored`
+ * Throws a ClusterError to refuse an invalid spec. A check that is newer than a release must accept what `stored`
  * has already, or that service could not be changed any more.
  *
  * @param stored the service before the request; undefined for a new one
@@ -136,14 +143,6 @@ export type ServiceCheck = (
   views: ViewReader,
 ) => readonly string[];
 
-/** The doubts are for `passGuard`, and the notes are warnings. */
-export type RollbackCheck = (
-  tx: ReadTx,
-  spec: ServiceSpec,
-  stored: Service,
-  guard: Guard | undefined,
-) => { readonly doubts: readonly string[]; readonly notes: readonly string[] };
-
 /** The client waits for the warnings, so the check must take a few seconds at most. */
 export type WrittenCheck = (
   ports: { readonly store: Store; readonly views: ViewReader },
@@ -151,14 +150,6 @@ export type WrittenCheck = (
   before: ServiceSpec | undefined,
   signal: AbortSignal,
 ) => Promise<readonly string[]>;
-
-/** Writes what follows from the new spec. It may throw a ClusterError or `AskFirst`. */
-export type ClusterFollower = (
-  tx: WriteTx,
-  spec: SwarmSpec,
-  stored: SwarmSpec,
-  views: ViewReader,
-) => void;
 
 export interface Overruled {
   readonly spec: ServiceSpec;

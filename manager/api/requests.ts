@@ -2,7 +2,6 @@
 
 import type { skep } from "../../proto/messages.ts";
 import { type ApiCaller, formatApiCaller } from "../../shared/domain/api/api-caller.ts";
-import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/api/guard.ts";
 import { refuse } from "../../shared/util/document.ts";
 
 const CREATED = ["service", "network", "secret", "config", "volume", "ui-token"] as const;
@@ -12,15 +11,19 @@ const REMOVED: readonly Removed[] = [...CREATED, "node"];
 
 /** Decoded messages have every field. */
 export type DecodedRequest<Message> = {
-  readonly [Field in Exclude<keyof Message, "$unknowns">]-?: NonNullable<Message[Field]>;
+  readonly [Field in Exclude<keyof Message, Unread>]-?: NonNullable<Message[Field]>;
 };
+
+/** Only the two ends of a forwarded call read the last two. */
+type Unread = "$unknowns" | "takesRefusal" | "refusalJson";
 
 /** Says who sends a write. The router adds it to each write of a route. */
 export interface Sender {
   /** The name for histories. */
   readonly client?: string;
-  /** A `Guard`, or empty. */
+  /** The parameters of `Consent`, or empty. */
   readonly guard?: string;
+  readonly accept?: string;
 }
 
 /** The leader takes no write without its caller, as `formatApiCaller` writes it. */
@@ -90,8 +93,7 @@ export function updateRequest(
 export function checkCreate(
   request: DecodedRequest<skep.v1.CreateRequest.$Properties>,
 ): CreateRequest & Signed {
-  const { kind, specJson, registryAuth, client, caller, guard } = request;
-  return { kind: oneOf("kind", kind, CREATED), specJson, registryAuth, client, caller, guard };
+  return { ...request, kind: oneOf("kind", request.kind, CREATED) };
 }
 
 export function checkUpdate(
@@ -116,13 +118,8 @@ export function checkUpdate(
 export function checkRemove(
   request: DecodedRequest<skep.v1.RemoveRequest.$Properties>,
 ): RemoveRequest & Signed {
-  const { force, client, caller } = request;
   const kind = oneOf("kind", request.kind, REMOVED);
-  return { kind, id: request.id || refuse("id", "expected a value"), force, client, caller };
-}
-
-export function guardOf({ guard = "" }: Sender): Guard | undefined {
-  return guard === "" ? undefined : oneOf(GUARD_PARAMETER, guard.slice(0, 40), GUARDS);
+  return { ...request, kind, id: request.id || refuse("id", "expected a value") };
 }
 
 const MAX_POINTS = 500;

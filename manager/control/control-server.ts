@@ -1,11 +1,15 @@
 /** Takes requests on any manager: the leader handles them, and the others forward them to it. */
+
 import { controlService } from "../../proto/gen/services.ts";
 import type { Method } from "../../proto/method.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { waitFor } from "../../shared/node/wait-for.ts";
 import { bounded as within, withTimeout } from "../../shared/node/with-timeout.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { parseJson } from "../../shared/util/document.ts";
+import { parseReason } from "../../shared/util/error-reason.ts";
+import { ClusterError, isErrorCode } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { labelsOf } from "../api/feature.ts";
 import type {
@@ -151,19 +155,37 @@ export class Control implements LeaderRequests<Signed> {
   ): Promise<DecodedRequest<Response>> {
     return within(systemClock, REQUEST_TIMEOUT_MS, signal, async (bounded) => {
       while (true) {
+        let leader: RaftMember | "here" | undefined;
         try {
-          const leader = await this.#findLeader(bounded);
+          leader = await this.#findLeader(bounded);
           if (leader === "here") return await here(bounded);
           const response = await this.#forward(leader, method, request, bounded);
           return response as DecodedRequest<Response>;
         } catch (error) {
-          if (!(error instanceof ClusterError) || error.code !== "ABORTED") throw error;
+          if (!(error instanceof ClusterError)) throw error;
+          const isCutOff = error.code === "CANCELLED" || error.code === "DEADLINE_EXCEEDED";
+          if (isCutOff && leader && !signal.aborted && "caller" in request)
+            throw this.#timeOut(leader, error);
+          if (error.code !== "ABORTED") throw error;
           await sleep(systemClock, ASK_AGAIN_MS, bounded);
           if (bounded.aborted)
             throw new ClusterError("UNAVAILABLE", error.message, { cause: error });
         }
       }
     });
+  }
+
+  /** A write that has only waited for nodes has an error of its own, which says that nothing has changed. */
+  #timeOut(leader: RaftMember | "here", cause: ClusterError): ClusterError {
+    const node = leader !== "here" && this.#ports.store.view((tx) => tx.get("node", leader.nodeId));
+    const silent =
+      leader === "here"
+        ? "the managers did not store the request"
+        : `the leading manager ${node ? hostnameOf(node) : leader.addr} did not answer`;
+    const outcome = "If it asks for a change, that may still take effect, as a whole";
+    const message = `${silent} within ${REQUEST_TIMEOUT_MS / 1_000} s. ${outcome}`;
+    const reason = { kind: "may-take-effect" } as const;
+    return new ClusterError("DEADLINE_EXCEEDED", message, { reason, cause });
   }
 
   async #forward<Request extends object, Response extends object>(
@@ -174,9 +196,15 @@ export class Control implements LeaderRequests<Signed> {
   ): Promise<Response> {
     const { store, leader, features } = this.#ports;
     store.view((tx) => checkLeaderKnows(tx, to.nodeId, request, labelsOf(features)));
-    return await leader.call(to, method, request, signal).catch((error: unknown) => {
+    const sent = leader.call(to, method, { ...request, takesRefusal: true }, signal);
+    const response = await sent.catch((error: unknown) => {
       throw store.view((tx) => explainRefusal(tx, to.nodeId, error));
     });
+    const { refusalJson }: { readonly refusalJson?: Uint8Array } = response;
+    if (!refusalJson?.length) return response;
+    const { code, message, reason } = Object(parseJson(refusalJson));
+    const options = { reason: parseReason(reason) };
+    throw new ClusterError(isErrorCode(code) ? code : "UNKNOWN", String(message), options);
   }
 
   async #findLeader(signal: AbortSignal): Promise<RaftMember | "here"> {

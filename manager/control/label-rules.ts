@@ -8,9 +8,10 @@ import {
   nearMissOf,
   unknownLabelWarning,
 } from "../../shared/domain/labels/unknown-labels.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { Labels, ServiceSpec } from "../../shared/domain/spec.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { bareText } from "../../shared/util/typed-text.ts";
+import { ALL_SPECS, type ChangeRule, eachService } from "../judge/change.ts";
 import { cleanValue, fieldOf } from "./respell-labels.ts";
 
 /** A spec may have thousands of labels. */
@@ -26,8 +27,6 @@ export function checkServiceLabels(
   const storedProblems = labelProblems(stored, known);
   for (const [label, value] of Object.entries(spec.Labels ?? {})) {
     const before = stored.Labels?.[label];
-    const ofName = before === undefined ? nameProblem(label, value, known) : undefined;
-    if (ofName !== undefined) refuse(fieldOf(label), ofName);
     const problem = problems.get(label);
     const isOld = value === before && storedProblems.has(label);
     if (problem !== undefined && !isOld) refuse(fieldOf(label), problem);
@@ -35,10 +34,36 @@ export function checkServiceLabels(
   const before = stored.TaskTemplate?.ContainerSpec?.Labels;
   const added = amongContainerLabels(spec, known).find(({ key, value }) => value !== before?.[key]);
   if (added !== undefined) refuse(added.field, added.problem);
-  for (const key of Object.keys(spec.TaskTemplate?.ContainerSpec?.Labels ?? {})) {
-    const guess = before?.[key] === undefined ? harmfulGuessProblem(key, known) : undefined;
-    if (guess !== undefined) refuse(containerFieldOf(key), guess);
-  }
+}
+
+export function mistypedLabel(known: readonly Label[]): ChangeRule {
+  const intents = ALL_SPECS.filter((intent) => intent !== "rollback");
+  return {
+    id: "mistyped-label",
+    verdict: "refuses",
+    protects: "what a label is meant to do",
+    finds: "add a label that Skep does not know, and that resembles one of its own",
+    instead: "correct the label, or give it another prefix",
+    code: "INVALID_ARGUMENT",
+    check: eachService([...intents, "run"], ({ asked, stored }) => [
+      ...addedLabels(asked, stored?.spec).flatMap(([key, value]) => {
+        const text = nameProblem(key, value, known);
+        return text === undefined ? [] : { field: fieldOf(key), text };
+      }),
+      ...addedLabels(containerOf(asked), containerOf(stored?.spec)).flatMap(([key]) => {
+        const text = harmfulGuessProblem(key, known);
+        return text === undefined ? [] : { field: containerFieldOf(key), text };
+      }),
+    ]),
+  };
+}
+
+type Labelled = { readonly Labels?: Labels } | undefined;
+
+const containerOf = (spec: ServiceSpec | undefined): Labelled => spec?.TaskTemplate?.ContainerSpec;
+
+function addedLabels(asked: Labelled, stored: Labelled): readonly [string, string][] {
+  return Object.entries(asked?.Labels ?? {}).filter(([key]) => stored?.Labels?.[key] === undefined);
 }
 
 function nameProblem(label: string, value: string, known: readonly Label[]): string | undefined {

@@ -1,6 +1,5 @@
 /** Guards a service with data against a new major version of its image, which nobody has asked for. */
 
-import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import {
   isDataServer,
@@ -12,27 +11,40 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUnnamed, mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { sharesData, writtenBy } from "../../shared/domain/volumes/storage.ts";
+import type { Harm } from "../../shared/node/judge.ts";
 import { sh } from "../../shared/util/command-line.ts";
+import { type ChangeRule, type ClientChange, eachService, type Fact } from "../judge/change.ts";
 import type { ReadTx } from "../store/types.ts";
-import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../volumes/mounts/lists.ts";
 import { exists, hasOwnData, mayKnow, ownRecords } from "../volumes/mounts/records.ts";
-import type { Guarding } from "./mount-writes.ts";
 
-export interface ImageChange {
-  readonly stored: Service;
-  readonly spec: ServiceSpec;
-  /** The login with which the nodes pull the new image. */
-  readonly login: Uint8Array | undefined;
-}
+type TagHarm = Omit<Harm, "name">;
 
-/** Call it only if the client has not asked for a newer image. */
-export function movedTagDoubts(
-  tx: ReadTx,
-  change: ImageChange,
-  guard: Guard | undefined,
-): readonly string[] {
-  const { stored, spec, login } = change;
+/** The names of a deploy's services for which nobody has asked for a newer image. */
+export const GUARDED_TAGS: Fact<ReadonlySet<string>> = { name: "guarded tags" };
+
+export const MOVED_TAG: ChangeRule = {
+  id: "moved-tag",
+  verdict: "asks",
+  protects: "a service's data",
+  finds:
+    "give the service another image only because its tag has moved, perhaps to a new major version",
+  instead: "`pull_policy: missing` keeps the image, and `pull_policy: always` takes the new one",
+  clients: "`docker stack deploy` is refused only for well-known databases",
+  check: eachService(["file", "deploy"], ({ name, stored, service }, change) => {
+    if (service === undefined) return [];
+    const isUnasked =
+      change.intent === "file"
+        ? isDatabaseTag(service.spec)
+        : change.facts(GUARDED_TAGS).some((names) => names.has(name));
+    if (!isUnasked) return [];
+    return stored ? movedTag(change.after, stored, service) : movedSinceRemoval(change, service);
+  }),
+};
+
+function movedTag(tx: ReadTx, stored: Service, service: Service): readonly TagHarm[] {
+  const { spec, registryAuth: login } = service;
   const { Name = "" } = spec;
   const [tag = "", digest] = imageOf(spec).split("@");
   const [oldTag, oldDigest] = imageOf(stored.spec).split("@");
@@ -41,27 +53,26 @@ export function movedTagDoubts(
   if (!hasData || namesMajorVersion(tag) || isTeamsOwn(tx, stored, imageOf(spec), login)) return [];
   const update = sh`docker service update --image ${tag} ${Name}`;
   const docker = `Keep its image with --resolve-image changed, or take the new one by running first: ${update}`;
-  return [doubtOf(guard, Name, tag, docker)];
+  return [harmOf(Name, tag, docker)];
 }
 
-/** Like `movedTagDoubts`, for a service just created on the data that a removed one has left. */
-export function movedSinceRemovalDoubts(
-  tx: ReadTx,
+/** For a service just created on the data that a removed one has left. */
+function movedSinceRemoval(
+  { after: tx, views }: ClientChange,
   service: Service,
-  { views = NO_VIEWS, guard }: Guarding,
-): readonly string[] {
+): readonly TagHarm[] {
   const image = imageOf(service.spec);
   const [tag = "", digest] = image.split("@");
   if (!digest || isTeamsOwn(tx, service, image, service.registryAuth)) return [];
   const last = lastImageOf(tx, service, views);
   if (last === undefined || last.endsWith(`@${digest}`)) return [];
   const docker = `Keep its image with image: ${last}, or take the new one with image: ${image}`;
-  return [doubtOf(guard, service.spec.Name ?? "", tag, docker)];
+  return [harmOf(service.spec.Name ?? "", tag, docker)];
 }
 
 /**
  * Returns the image that last wrote a new service's data under the same tag, if that tag may move
- * to a new major version. Call it before the check of mounts, which ends the records.
+ * to a new major version.
  * @param isUnread true if nobody has read the image, so that the spec lacks its lasting mounts
  */
 export function lastImageOf(
@@ -90,22 +101,17 @@ export function lastImageOf(
   return last && !isTeamsOwn(tx, service, last.image, undefined) ? last.image : undefined;
 }
 
-function doubtOf(guard: Guard | undefined, name: string, tag: string, docker: string): string {
-  const harm = `${name} has data, and gets another image only because the tag ${tag} has moved, perhaps to a new major version`;
+function harmOf(name: string, tag: string, docker: string): TagHarm {
+  const text = `${name} has data, and gets another image only because the tag ${tag} has moved, perhaps to a new major version`;
   const skep =
     "Keep its image with pull_policy: missing or --pull missing, or take the new one with pull_policy: always or --pull always";
-  return doubtFor(guard, harm, { skep, docker });
+  return { text, ahead: { skep, docker } };
 }
 
-/**
- * True if `docker stack deploy` has resolved the tag of a database. That client has no
- * `pull_policy` and does not say who has built an image, so only well-known names count. An update
- * of one service sends back the spec that it has read, in which the API has filled in `Runtime`.
- */
-export function followsTagUnasked(spec: ServiceSpec): boolean {
+/** The docker CLI has no `pull_policy` and does not say who has built an image, so only well-known names count. */
+function isDatabaseTag(spec: ServiceSpec): boolean {
   const named = spec.Labels?.["com.docker.stack.image"];
-  if (named === undefined || spec.TaskTemplate?.Runtime !== undefined) return false;
-  return !named.includes("@") && isDataServer(named);
+  return named !== undefined && !named.includes("@") && isDataServer(named);
 }
 
 function isTeamsOwn(

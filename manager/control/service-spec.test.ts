@@ -154,11 +154,6 @@ const REFUSED: readonly (readonly [name: string, document: unknown, refusal: Reg
     withSpec({ Labels: { "skep.lb.sticky": "maybe" } }),
     /"maybe": expected on or off/,
   ],
-  [
-    "unknown skep label",
-    withSpec({ Labels: { "skep.lb.stiky": "on" } }),
-    /stiky"\]: unknown label: did you mean skep.lb.sticky\?/,
-  ],
   ["canary", withSpec({ Labels: { "skep.update.canary": "0%" } }), /"0%": expected a number of/],
   [
     "canary's wait",

@@ -1,15 +1,14 @@
 /** Creates, updates, rolls back and removes services. */
 
-import { passGuard } from "../../shared/domain/api/guard.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { isStopped, stoppedText } from "../../shared/domain/specs/stopped.ts";
 import { sharesHome, withSharedHome } from "../../shared/domain/volumes/shared-home.ts";
-import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
+import type { ActionContext } from "../api/action.ts";
 import {
   completeSpec,
   type ManagerFeature,
@@ -17,12 +16,10 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
-import {
-  guardHiddenFiles,
-  readImageVolumes,
-  withLatestVolumes,
-} from "../image-volumes/questions-driver.ts";
+import { COMPARISONS } from "../image-volumes/hidden-files.ts";
+import { readImageVolumes, withLatestVolumes } from "../image-volumes/questions-driver.ts";
 import { withInheritedVolumes } from "../image-volumes/removal.ts";
+import type { Comparison } from "../image-volumes/renewal.ts";
 import { renewVolumes } from "../image-volumes/renewal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
@@ -33,33 +30,21 @@ import {
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { earlierIn } from "../protections/earlier.ts";
-import { passProtections, protectServiceRollback, protectSpec } from "../protections/protect.ts";
+import { protectSpec } from "../protections/protect.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { withSharing } from "../volumes/sharing.ts";
 import { decidedOn } from "./decided-on.ts";
-import { emptiedCredentialDoubts } from "./emptied-credentials.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
-import { type Guarding, settleMounts } from "./mount-writes.ts";
-import {
-  followsTagUnasked,
-  type ImageChange,
-  movedSinceRemovalDoubts,
-  movedTagDoubts,
-} from "./moved-tag.ts";
+import { settleMountsOf } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 import { withoutUndeployed } from "./undeployed.ts";
 
 const MAX_CLIENT_CHARACTERS = 100;
 
-export interface WriteContext extends Guarding {
-  readonly now: Instant;
-  readonly features: readonly ManagerFeature[];
-  /** The service comes from a Swarm, where its replicas have a volume on each node. */
-  readonly isImport?: boolean;
-}
+export type WriteContext = Omit<ActionContext, "client">;
 
 /** @returns warnings for the client */
 export function createService(
@@ -69,34 +54,27 @@ export function createService(
   request: CreateRequest,
   context: WriteContext,
 ): readonly string[] {
-  const { now, features, views } = context;
+  const { now, features, views, review } = context;
   const { registryAuth, client = "" } = request;
   const auth = registryAuth.length > 0 ? registryAuth : undefined;
   checkNameIsFree(tx, given.Name ?? "");
-  // A Swarm's specs lack the ports' addresses, as the docker CLI's do.
-  const guard = context.isImport ? undefined : context.guard;
-  const protection = protectSpec(earlierIn(tx), given, undefined, guard, context.isImport);
+  // A service from a Swarm has a volume on each node of its replicas.
+  const isImport = review.intent === "import";
+  const protection = protectSpec(earlierIn(tx, tx.changes()), given, undefined, review);
   const own = resolveNetworks(tx, completeSpec(features, protection.spec, undefined));
-  const heir = context.isImport ? own : withInheritedVolumes(tx, own);
+  const heir = isImport ? own : withInheritedVolumes(tx, own);
   const renewal = renewVolumes(tx, [{ spec: heir, stored: undefined, login: auth }], context);
   const complete = renewal.changes[0]?.spec ?? heir;
-  const spec = context.isImport
-    ? withSharedHome(complete, false)
-    : withSharing(tx, complete, undefined);
+  const spec = isImport ? withSharedHome(complete, false) : withSharing(tx, complete, undefined);
   const warnings = [
     ...checkService(tx, spec, undefined, features, now, views),
-    ...passProtections(protection, guard),
+    ...protection.notes,
   ];
   const write = newService(id, spec, auth, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
-  const read = readImageVolumes(tx, undefined, find(tx, "service", id), { ...context, request });
-  const hidden = guardHiddenFiles(tx, renewal.comparisons, { ...context, request });
-  const isUnasked = followsTagUnasked(spec) && !context.isImport;
-  const doubts = isUnasked ? movedSinceRemovalDoubts(tx, find(tx, "service", id), context) : [];
-  const moved = passGuard(doubts, context.guard);
-  return [...warnings, ...moved, ...hidden, ...settleMounts(tx, id, undefined, context, read)];
+  return [...warnings, ...settleData(tx, id, undefined, renewal.comparisons, context)];
 }
 
 /** @returns warnings for the client */
@@ -106,11 +84,10 @@ export function updateService(
   spec: ServiceSpec,
   context: WriteContext,
 ): readonly string[] {
-  const { now, features, views } = context;
-  const asking = { ...context, request };
+  const { now, features, views, review } = context;
   const rollback = request.rollback === "previous";
   const found = find(tx, "service", request.id as ServiceId);
-  const service = rollback ? found : withLatestVolumes(tx, found, spec, asking);
+  const service = rollback ? found : withLatestVolumes(tx, found, spec, views);
   const auth = authOf(service, request);
   if (rollback && service.previousSpec === undefined) {
     refuse("", `service ${service.id} does not have a previous spec`, "FAILED_PRECONDITION", {
@@ -122,10 +99,8 @@ export function updateService(
   const isOlder = request.versionIndex < (revision?.meta.versionIndex ?? 0);
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
   const overruled = overruleSpec(features, given, rollback ? undefined : service);
-  const guard = context.isImport ? undefined : context.guard;
-  const protection = rollback
-    ? protectServiceRollback(earlierIn(tx), service.previousSpec ?? spec, service, guard, features)
-    : protectSpec(earlierIn(tx), overruled.spec, service, guard, context.isImport);
+  const chosen = rollback ? (service.previousSpec ?? spec) : overruled.spec;
+  const protection = protectSpec(earlierIn(tx, tx.changes()), chosen, service, review);
   const asked = rollback
     ? withPresentVolumes(protection.spec, service.spec)
     : completeSpec(features, protection.spec, service.spec);
@@ -140,10 +115,10 @@ export function updateService(
   const renewal = renewVolumes(tx, changes, context);
   const wanted = withSharing(tx, renewal.changes[0]?.spec ?? resolved, service);
   const warnings = [
-    ...overruled.warnings,
+    ...overruled.warnings.map((text) => review.alter({ name: spec.Name ?? "", text })),
     ...checkService(tx, wanted, service, features, now, views),
-    ...passProtections(protection, guard),
-    ...(rollback ? [] : guardUnasked(tx, { stored: service, spec: wanted, login: auth }, context)),
+    ...protection.notes,
+    ...(rollback ? rollbackWarnings(tx, protection.spec, service, features) : []),
     ...(isStopped(service) ? [stoppedText(service.spec.Name)] : []),
   ];
   // A request that was wholly in vain must not replace the spec that a rollback brings back.
@@ -162,17 +137,34 @@ export function updateService(
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
-  // The comparison of the images' files needs the pull that this waits for.
-  const read = rollback ? [] : readImageVolumes(tx, service, next, asking);
-  const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
-  return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context, read)];
+  return [...warnings, ...settleData(tx, service.id, service, renewal.comparisons, context)];
 }
 
-/** Guards against what a client changes although nobody has edited its file. */
-function guardUnasked(tx: ReadTx, change: ImageChange, { guard }: Guarding): readonly string[] {
-  const { stored, spec } = change;
-  const moved = followsTagUnasked(spec) ? movedTagDoubts(tx, change, guard) : [];
-  return passGuard([...moved, ...emptiedCredentialDoubts(stored.spec, spec, guard)], guard);
+/** Tells the rules what becomes of the data of a service that the request has written. Returns warnings. */
+function settleData(
+  tx: WriteTx,
+  id: ServiceId,
+  before: Service | undefined,
+  comparisons: readonly Comparison[],
+  context: WriteContext,
+): readonly string[] {
+  const { review, views } = context;
+  const after = find(tx, "service", id);
+  const read = review.intent === "rollback" ? [] : readImageVolumes(tx, before, after, views);
+  review.note(COMPARISONS, comparisons);
+  const warnings = settleMountsOf(tx, id, before, context, typeof read === "string" ? [] : read);
+  if (typeof read !== "string" || review.yes.acceptsAll) return warnings;
+  // The route sends the request again.
+  return refuse("", read, "FAILED_PRECONDITION", { kind: "pull-under-way" });
+}
+
+export function rollbackWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service,
+  features: readonly ManagerFeature[],
+): readonly string[] {
+  return features.flatMap(({ checkRollback }) => checkRollback?.(tx, spec, stored) ?? []);
 }
 
 /** Each feature gets the service as the features before it have left it. */

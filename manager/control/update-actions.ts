@@ -14,13 +14,13 @@ import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { resumed, withStatus } from "../orchestrator/update-status.ts";
 import { earlierIn } from "../protections/earlier.ts";
-import { passProtections, protectServiceRollback } from "../protections/protect.ts";
+import { protectSpec } from "../protections/protect.ts";
 import { shown } from "../store/shown.ts";
 import type { WriteTx } from "../store/types.ts";
 import { withSharing } from "../volumes/sharing.ts";
-import { settleMounts } from "./mount-writes.ts";
+import { settleMountsOf } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
-import { writeSpec } from "./service-writes.ts";
+import { rollbackWarnings, writeSpec } from "./service-writes.ts";
 
 export function promoteUpdate(tx: WriteTx, service: Service, { now }: ActionContext): void {
   if (isHeld(service)) refuseHold(tx, service);
@@ -74,7 +74,7 @@ export function abortUpdate(
   const { spec: previousSpec, warnings } = checkReturn(tx, service, context, service.previousSpec);
   const back = rolledBackService({ ...service, previousSpec }, service.previousRegistryAuth, now);
   writeSpec(tx, back, client);
-  return [...warnings, ...settleMounts(tx, id, service, context)];
+  return [...warnings, ...settleMountsOf(tx, id, service, context)];
 }
 
 /** Keeps the number of replicas, which says nothing about the version. Returns warnings. */
@@ -109,20 +109,22 @@ function returnTo(
   const message = `manually requested rollback to version ${to.specVersion}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);
-  return [...warnings, ...settleMounts(tx, service.id, service, context)];
+  return [...warnings, ...settleMountsOf(tx, service.id, service, context)];
 }
 
 /** Returns the spec that the service gets in place of an earlier one. */
 function checkReturn(
   tx: WriteTx,
   service: Service,
-  { now, features, views, guard }: ActionContext,
+  { now, features, views, review }: ActionContext,
   earlier: ServiceSpec,
 ): { readonly spec: ServiceSpec; readonly warnings: readonly string[] } {
-  const protection = protectServiceRollback(earlierIn(tx), earlier, service, guard, features);
+  review.intent = "rollback";
+  const protection = protectSpec(earlierIn(tx, tx.changes()), earlier, service, review);
   const spec = withSharing(tx, protection.spec, service);
   const warnings = checkService(tx, spec, service, features, now, views);
-  return { spec, warnings: [...warnings, ...passProtections(protection, guard)] };
+  const notes = [...protection.notes, ...rollbackWarnings(tx, protection.spec, service, features)];
+  return { spec, warnings: [...warnings, ...notes] };
 }
 
 /** A new spec has no status until the orchestrator has seen it. */

@@ -1,14 +1,14 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
 import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
-import { passGuard } from "../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
-import type { SwarmSpec } from "../../shared/domain/spec.ts";
+import type { ServiceSpec, SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import type { Finding } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import {
   type ClusterId,
@@ -18,14 +18,13 @@ import {
   type ServiceId,
 } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import { AskFirst, parseAction } from "../api/action.ts";
+import { parseAction } from "../api/action.ts";
 import { type ClientWrite, labelsOf, type ManagerFeature } from "../api/feature.ts";
 import {
   type ClusterActionRequest,
   type ClusterActionResult,
   type CreateRequest,
   type CreateResult,
-  guardOf,
   NO_BYTES,
   type RemoveRequest,
   type Sender,
@@ -36,17 +35,19 @@ import {
   type UpdateResult,
 } from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
-import { deployedSecretDoubts } from "../protections/rotated-secrets.ts";
+import type { Intent } from "../judge/change.ts";
+import { withAnswers } from "../judge/inquiry-driver.ts";
+import { Review, type Table } from "../judge/review.ts";
+import { parseYes } from "../judge/yes.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import { setTaskLimit, withinTaskLimit } from "../task-limit/limit-writes.ts";
 import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
-import { drainWarnings } from "./drain-warnings.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
-import { withNodeAnswers } from "./mount-writes.ts";
+import { inquiring } from "./inquiring-views.ts";
 import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork, removeNetwork } from "./network-writes.ts";
 import {
@@ -57,6 +58,7 @@ import {
   updateNode,
 } from "./node-writes.ts";
 import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
+import { tableOf } from "./rules.ts";
 import { onSeenVersion, SERVICE_ACTIONS } from "./service-actions.ts";
 import { parseServiceSpec } from "./service-spec.ts";
 import {
@@ -87,15 +89,19 @@ export interface WritePorts extends MemoryOption {
   /** Returns this machine's networks (CIDR), which new networks avoid. */
   readonly hostNetworks: () => readonly string[];
   readonly now: () => Instant;
+  /** Gets the findings of each request that is no mere check, also of a refused one. */
+  readonly onFindings?: (findings: readonly Finding[]) => void;
 }
 
 export class LeaderWrites {
   readonly #ports: WritePorts;
   readonly #labels: readonly Label[];
+  readonly #table: Table;
 
   constructor(ports: WritePorts) {
     this.#ports = ports;
     this.#labels = labelsOf(ports.features);
+    this.#table = tableOf(ports.features);
   }
 
   async create(request: CreateRequest & Signed, signal: AbortSignal): Promise<CreateResult> {
@@ -133,9 +139,10 @@ export class LeaderWrites {
     switch (request.kind) {
       case "service": {
         const spec = parseServiceSpec(named(document, this.#ports.rng), this.#labels);
-        return this.#limited(id, (tx, context) =>
-          createService(tx, id as ServiceId, spec, request, context),
-        );
+        return this.#limited(id, (tx, context) => {
+          context.review.intent = intentOf(spec);
+          return createService(tx, id as ServiceId, spec, request, context);
+        });
       }
       case "secret":
       case "config": {
@@ -173,13 +180,12 @@ export class LeaderWrites {
     const before = store.view((tx) => tx.get("cluster", change.id));
     const wanted = before && wantedRoot(before, spec);
     const prepared = before && wanted && (await prepareRotation(before.rootCa, wanted));
-    const followers = features.flatMap(({ followCluster }) => followCluster?.() ?? []);
-    return (tx, { views = NO_VIEWS }) => {
+    return (tx, { views }) => {
       const stored = tx.get("cluster", change.id)?.spec ?? {};
       updateCluster(tx, change, fresh, prepared);
       const next = tx.get("cluster", change.id)?.spec ?? {};
       for (const { checkCluster } of features) checkCluster?.(tx, next, stored);
-      for (const follow of followers) follow(tx, next, stored, views);
+      for (const { followCluster } of features) followCluster?.(tx, next, stored, views);
     };
   }
 
@@ -190,21 +196,15 @@ export class LeaderWrites {
         // If the spec changes before the write, the write fails as out of sequence.
         const stored = store.view((tx) => tx.get("service", request.id as ServiceId));
         const spec = parseServiceSpec(document, this.#labels, stored?.spec);
-        return this.#limited(request.id, (tx, context) =>
-          updateService(tx, request, spec, context),
-        );
+        return this.#limited(request.id, (tx, context) => {
+          context.review.intent = request.rollback === "" ? intentOf(spec) : "rollback";
+          return updateService(tx, request, spec, context);
+        });
       }
       case "node": {
         const spec = parseNodeSpec(document);
         const id = request.id as NodeId;
-        return (tx, { guard }) => {
-          const before = tx.get("node", id);
-          updateNode(tx, id, request.versionIndex, spec, this.#membership());
-          const drains = spec.Availability === "drain" && before?.spec.Availability !== "drain";
-          const warnings = before && drains ? drainWarnings(tx, before) : [];
-          // A drain loses no data. Only a client that asks for it, as `--careful` does, is refused.
-          return passGuard(warnings, guard ?? "accept");
-        };
+        return (tx) => updateNode(tx, id, request.versionIndex, spec, this.#membership());
       }
       case "cluster":
         return this.#planSwarmUpdate(request, parseSwarmSpec(document));
@@ -213,11 +213,9 @@ export class LeaderWrites {
         const { kind } = request;
         const file = parseFile(document);
         const next = { id: newId<string>(this.#ports.rng), now: now() };
-        const isDeployedSecret = kind === "secret" && !request.replaceData;
-        return (tx, { guard }) => {
-          const doubts = isDeployedSecret ? deployedSecretDoubts(tx, file, guard) : [];
+        return (tx, { review }) => {
+          if (request.replaceData) review.intent = "values";
           updateFile(tx, kind, request, file, next, this.#ports.features);
-          return passGuard(doubts, guard);
         };
       }
       case "volume":
@@ -308,18 +306,19 @@ export class LeaderWrites {
     return {};
   }
 
-  /** Every write of a client passes the features' `aroundWrite`. */
-  #store<R>(
+  /** Every write of a client passes the rules, and the features' `aroundWrite`. */
+  async #store<R>(
     sender: Sender & Signed,
     what: Asked,
     write: (tx: WriteTx, context: WriteContext) => R,
     signal: AbortSignal,
     overtakes?: boolean,
   ): Promise<R> {
-    const { store, features, rng, views: all = NO_VIEWS } = this.#ports;
-    const [caller, guard] = [parseApiCaller(sender.caller), guardOf(sender)];
-    return withNodeAnswers(all, signal, async (views) => {
-      const now = this.#ports.now();
+    const { store, features, rng, views: all = NO_VIEWS, onFindings } = this.#ports;
+    const [caller, yes] = [parseApiCaller(sender.caller), parseYes(sender, this.#table.rules)];
+    let review: Review | undefined;
+    return withAnswers(signal, async (inquiry, requireAnswers) => {
+      const [now, views] = [this.#ports.now(), inquiring(all, inquiry)];
       const asked = {
         caller,
         client: sender.client,
@@ -327,16 +326,21 @@ export class LeaderWrites {
         now,
         newId: () => newId<string>(rng),
       };
+      const judged = (tx: WriteTx): R => {
+        review = new Review(this.#table, yes, { now, views });
+        const result = review.pass(tx, write(tx, { now, features, views, review }));
+        requireAnswers();
+        return result;
+      };
       const whole = features.reduceRight(
         (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
-        (tx: WriteTx) => write(tx, { now, features, views, guard }),
+        judged,
       );
       if (this.#skipsQueue(what)) return store.dryRun(whole).result;
       return store.update(whole, signal, overtakes);
-    }).catch(async (error: unknown) => {
-      if (!(error instanceof AskFirst)) throw error;
-      await error.ask(signal);
-      return this.#store(sender, what, write, signal, overtakes);
+    }).finally(() => {
+      // A check sees images without their digests, so the deploy that follows it may find less.
+      if (review?.isCheck === false) onFindings?.(review.findings);
     });
   }
 
@@ -363,4 +367,9 @@ export class LeaderWrites {
       canRemove: (raftId) => consensus.canRemoveMember(raftId),
     };
   }
+}
+
+/** An update of one service sends back the spec that it has read, in which the API has filled in `Runtime`. */
+function intentOf({ TaskTemplate }: ServiceSpec): Intent {
+  return TaskTemplate?.Runtime === undefined ? "file" : "edit";
 }

@@ -13,7 +13,6 @@ import {
   splitTarget,
   USER_HEADER,
 } from "../../shared/domain/api/docker-api.ts";
-import { GUARD_PARAMETER } from "../../shared/domain/api/guard.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { RouterPorts } from "../api/ports.ts";
@@ -75,8 +74,8 @@ export function createRouter(ports: RouterPorts): Router {
     return async ({ header, body, signal }) => {
       const caller = parseApiCaller(header(CALLER_HEADER) ?? "");
       const client = clientWithUser(header(CLIENT_HEADER) ?? "", caller, header(USER_HEADER));
-      const guard = query.get(GUARD_PARAMETER);
-      const control = sentBy(ports.control, caller, { client, ...(guard && { guard }) });
+      const consent = { guard: query.get("guard") ?? "", accept: query.getAll("accept").join(",") };
+      const control = sentBy(ports.control, caller, { client, ...consent });
       const request = {
         header,
         body,

@@ -44,7 +44,6 @@ interface Target {
   readonly taskId?: TaskId;
 }
 
-/** Three questions in a row must fit into a client's request. */
 const ANSWER_TIMEOUT_MS = 5_000;
 export const PULL_TIMEOUT_MS = 8_000;
 const LIMIT = { maxBytes: 4 << 20, tooLong: (): Error => new Error("its answer is too long") };

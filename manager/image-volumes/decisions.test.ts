@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decideHiding } from "./questions-driver.ts";
+import { decideHiding } from "./hidden-files.ts";
 import { decideRenewal } from "./renewal.ts";
 
 test.each([

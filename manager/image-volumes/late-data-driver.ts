@@ -10,7 +10,7 @@ import { usedHomeOf, writeRecords } from "../volumes/mounts/records.ts";
 import type { SecondLook } from "../volumes/mounts/second-look.ts";
 import { mountAgain } from "./adopt.ts";
 import { CONTAINERS } from "./containers-driver.ts";
-import { decideHiding } from "./questions-driver.ts";
+import { decideHiding } from "./hidden-files.ts";
 
 /**
  * For a second look that has found data. Returns the write that mounts them again, or undefined if

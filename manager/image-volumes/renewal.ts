@@ -30,7 +30,6 @@ import {
   originOf,
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../shared/domain/volumes/kept-mounts.ts";
-import { UNKNOWN } from "../../shared/domain/volumes/looks-topic.ts";
 import { lastingName } from "../../shared/node/lasting-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
@@ -39,14 +38,7 @@ import { newMeta } from "../store/new-meta.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { inFirstSlot } from "../volumes/lasting-mounts.ts";
-import {
-  ANSWERS,
-  contentFrom,
-  keyOf,
-  type Look,
-  looksFor,
-  tasksWith,
-} from "../volumes/mounts/looks.ts";
+import { contentFrom, type Look, lookInto, looksFor, tasksWith } from "../volumes/mounts/looks.ts";
 import { hasOwnData, newRecord, usedHomeOf } from "../volumes/mounts/records.ts";
 
 export interface RenewalFacts {
@@ -94,7 +86,6 @@ interface Candidate {
   readonly looks: readonly Look[];
 }
 
-/** Has the nodes look at the volumes of all changes at once. */
 export function renewVolumes<Change extends VolumeChange>(
   tx: ReadTx,
   changes: readonly Change[],
@@ -102,13 +93,12 @@ export function renewVolumes<Change extends VolumeChange>(
 ): { readonly changes: readonly Change[]; readonly comparisons: readonly Comparison[] } {
   const candidates = changes.flatMap((change) => candidatesOf(tx, change));
   if (candidates.length === 0) return { changes, comparisons: [] };
-  const answers = views.read(ANSWERS)?.(candidates.flatMap(({ looks }) => looks));
   const specs = new Map<VolumeChange, ServiceSpec>();
   const comparisons: Comparison[] = [];
   for (const { change, mount, record, nodeId, looks } of candidates) {
     const spec = specs.get(change) ?? change.spec;
     const { target: path, name: volume } = record;
-    const found = looks.map((look) => answers?.get(keyOf(look)) ?? UNKNOWN);
+    const found = looks.map((look) => lookInto(views, look));
     const unused = found.some(({ isSeeded }) => isSeeded) ? "image-files" : "nothing";
     const earlierImage = earlierImageOf(tx, change, volume);
     const verdict = decideRenewal({

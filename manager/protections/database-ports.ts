@@ -1,6 +1,5 @@
 /** Guards against publishing a database to the internet with a line that was meant for a laptop. */
 
-import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
@@ -19,8 +18,10 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { type PortConfig, portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
 import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
 import { bareAddress } from "../api/json.ts";
-import type { Earlier } from "./earlier.ts";
+import { type ChangeRule, eachService, WRITTEN_SPECS } from "../judge/change.ts";
+import { type Earlier, earlierOf } from "./earlier.ts";
 import { stackOf } from "./next-claims.ts";
+import type { PortHarm } from "./ports.ts";
 
 /** By the port inside the container. Ports that web applications use too, such as 8123, are missing. */
 const DATABASES: ReadonlyMap<string, string> = new Map([
@@ -50,12 +51,22 @@ const MIN_RANGE_PORTS = 100;
 
 const portsOf = (spec: ServiceSpec): readonly PortConfig[] => spec.EndpointSpec?.Ports ?? [];
 
-export function databasePortDoubts(
+export const DATABASE_PORT: ChangeRule = {
+  id: "database-port",
+  verdict: "asks",
+  protects: "a database",
+  finds: "publish its well-known port on a node's public address",
+  instead: "write the port with `127.0.0.1` or with `0.0.0.0`, or leave it out",
+  check: eachService(WRITTEN_SPECS, ({ asked, stored }, change) =>
+    openedDatabases(earlierOf(change), asked, stored?.spec ?? {}),
+  ),
+};
+
+function openedDatabases(
   earlier: Earlier,
   spec: ServiceSpec,
   before: ServiceSpec,
-  guard: Guard | undefined,
-): readonly string[] {
+): readonly PortHarm[] {
   const isOnPurpose = turnsOff(spec, BIND_LABEL) || turnsOff(spec, ADDRESS_LABEL);
   const listensItself = isHostImage(imageOf(spec)) || networksOf(spec).includes("host");
   if (isOnPurpose || listensItself || portsOf(spec).length >= MIN_RANGE_PORTS) return [];
@@ -69,14 +80,15 @@ export function databasePortDoubts(
   const mappings = opened.map(({ mapping }) => mapping);
   const local = "Other services reach it without a published port. For the nodes themselves";
   return opened.map(({ database, mapping }) => {
-    const harm = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
-    return doubtFor(guard, harm, {
+    const text = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
+    const ahead = {
       skep: `${local}, publish it as ${entryOf("127.0.0.1", mapping)}. For everybody, as ${entryOf("0.0.0.0", mapping)}`,
       docker:
         `${local}, give the service the label ${labelBinding(spec, "127.0.0.1", mappings)}. ` +
         `For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}. ` +
         "The docker CLI drops a port's own address, so use --label or --label-add, or deploy.labels in a stack file",
-    });
+    };
+    return { text, ahead };
   });
 }
 

@@ -5,7 +5,8 @@ import { mappingOf } from "../../shared/domain/network/port-bindings.ts";
 import type { PortClaim, RouteClaim, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { cached } from "../../shared/util/cached.ts";
-import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { ClientChange } from "../judge/change.ts";
+import type { Change, ReadTx } from "../store/types.ts";
 import {
   claimOf,
   claimsAfter,
@@ -26,9 +27,15 @@ export interface Earlier {
   readonly ports: ReadonlyMap<string, PortClaim>;
 }
 
-/** Call it after a request's removals, and use it before the request writes a spec. */
-export function earlierIn(tx: WriteTx): Earlier {
-  const removals = serviceChangesOf(tx);
+const earlierByChange: WeakMap<ClientChange, Earlier> = new WeakMap();
+
+export function earlierOf(change: ClientChange): Earlier {
+  return cached(earlierByChange, change, () => earlierIn(change.before, change.written));
+}
+
+/** @param tx has none of the request's specs yet */
+export function earlierIn(tx: ReadTx, written: readonly Change[]): Earlier {
+  const removals = serviceChangesOf(written).filter(({ after }) => after === undefined);
   const removed = removals.flatMap(({ before }) => before ?? []);
   const claims = claimsAfter(tx, removals);
   const routes = [

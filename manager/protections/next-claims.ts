@@ -9,7 +9,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { routesOf } from "../../shared/features/sites/labels.ts";
 import { placeOf, waysTo } from "../../shared/features/sites/route-text.ts";
 import { isPrivateSite, RULE_LABELS } from "../../shared/features/sites/rule-labels.ts";
-import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { Change, ReadTx, WriteTx } from "../store/types.ts";
 import { claimsIn, storeClaims } from "./claims.ts";
 
 export interface ServiceChange {
@@ -27,10 +27,10 @@ export const routedPlacesOf = (spec: ServiceSpec): readonly string[] => routesOf
 export const stackOf = ({ Labels }: ServiceSpec): string => Labels?.[STACK_LABEL] ?? "";
 
 /** A service that only waits for a step to end counts as removed. */
-export function serviceChangesOf(tx: WriteTx): readonly ServiceChange[] {
+export function serviceChangesOf(written: readonly Change[]): readonly ServiceChange[] {
   const present = (service: Service | undefined): Service | undefined =>
     service?.hold?.isLeaving ? undefined : service;
-  return tx.changes().flatMap((change) => {
+  return written.flatMap((change) => {
     if (change.table !== "service") return [];
     const [before, after] = [present(change.before), present(change.after)];
     return before?.spec === after?.spec ? [] : { before, after };
@@ -40,7 +40,7 @@ export function serviceChangesOf(tx: WriteTx): readonly ServiceChange[] {
 /** Runs around every write of a client, so that no way to remove or change a service misses it. */
 export function recordClaims<R>(tx: WriteTx, write: (tx: WriteTx) => R): R {
   const result = write(tx);
-  storeClaims(tx, claimsAfter(tx, serviceChangesOf(tx)));
+  storeClaims(tx, claimsAfter(tx, serviceChangesOf(tx.changes())));
   return result;
 }
 

@@ -1,6 +1,5 @@
 /** Guards a new port that would answer everywhere, although the service seems to limit it. */
 
-import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
 import {
@@ -11,39 +10,52 @@ import {
 } from "../../shared/domain/network/limited-ports.ts";
 import { entryOf } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { type ChangeRule, eachService, WRITTEN_SPECS } from "../judge/change.ts";
 import { labelBinding } from "./database-ports.ts";
-import { furtherPortDoubts, MAX_NAMED_PORTS } from "./ports.ts";
+import { furtherPorts, MAX_NAMED_PORTS, type PortHarm } from "./ports.ts";
 
-export function openPortDoubts(
-  spec: ServiceSpec,
-  before: ServiceSpec,
-  guard: Guard | undefined,
-): readonly string[] {
-  // protectPorts speaks for a port that had an address.
+export const HOST_PORT: ChangeRule = {
+  id: "host-port",
+  verdict: "asks",
+  protects: "a service with the label `skep.publish.address`",
+  finds: "add a host-mode port, which that label does not limit",
+  instead: "write the port with its address, or with `0.0.0.0`",
+  check: eachService(WRITTEN_SPECS, ({ asked, stored }) => {
+    const why = `because ${ADDRESS_LABEL.name} does not limit host-mode ports`;
+    return openings(asked, newHostPorts(asked, stored?.spec ?? {}), why);
+  }),
+};
+
+export const SECOND_PORT: ChangeRule = {
+  id: "second-port",
+  verdict: "asks",
+  protects: "a port that answers only on some addresses",
+  finds: "publish its target a second time, on all addresses",
+  instead: "name the new port in the label `skep.publish.bind`",
+  clients: "It holds only for `docker stack deploy`, which drops the addresses of its file",
+  check: eachService(["file", "deploy"], ({ asked, stored }, { client }) => {
+    const before = stored?.spec ?? {};
+    if (client !== "docker" || !isInStack(asked) || newHostPorts(asked, before).length > 0)
+      return [];
+    return openings(asked, openedPorts(asked, before), "unlike the other port to that target");
+  }),
+};
+
+function newHostPorts(spec: ServiceSpec, before: ServiceSpec): OpenPorts {
+  // The rule port-address speaks for a port that had an address.
   const known = new Map([...unlimitedHostPorts(before), ...inheritedPorts(spec, before)]);
-  const inHostMode = unlimitedHostPorts(spec).filter(([mapping]) => !known.has(mapping));
-  const unlimited = `because ${ADDRESS_LABEL.name} does not limit host-mode ports`;
-  if (inHostMode.length > 0) return doubtsOf(spec, inHostMode, unlimited, guard);
-  // `docker stack deploy` drops the address of the file's port. Other clients mean what they send.
-  const mayBeDropped =
-    guard === undefined && isInStack(spec) && spec.TaskTemplate?.Runtime === undefined;
-  const unlike = "unlike the other port to that target";
-  return mayBeDropped ? doubtsOf(spec, openedPorts(spec, before), unlike, guard) : [];
+  return unlimitedHostPorts(spec).filter(([mapping]) => !known.has(mapping));
 }
 
-function doubtsOf(
-  spec: ServiceSpec,
-  ports: OpenPorts,
-  why: string,
-  guard: Guard | undefined,
-): readonly string[] {
+function openings(spec: ServiceSpec, ports: OpenPorts, why: string): readonly PortHarm[] {
   const mappings = ports.map(([mapping]) => mapping);
-  const doubts = ports.slice(0, MAX_NAMED_PORTS).map(([mapping, [address = ""]]) => {
-    const harm = `the port ${mapping} of ${spec.Name} would answer on all addresses, ${why}`;
-    return doubtFor(guard, harm, {
+  const harms = ports.slice(0, MAX_NAMED_PORTS).map(([mapping, [address = ""]]) => {
+    const text = `the port ${mapping} of ${spec.Name} would answer on all addresses, ${why}`;
+    const ahead = {
       skep: `To limit it, publish it as ${entryOf(address, mapping)}. For everybody, as ${entryOf("0.0.0.0", mapping)}`,
       docker: `To limit it, give the service the label ${labelBinding(spec, address, mappings)}. For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}`,
-    });
+    };
+    return { text, ahead };
   });
-  return [...doubts, ...furtherPortDoubts(spec, ports)];
+  return [...harms, ...furtherPorts(spec, ports)];
 }

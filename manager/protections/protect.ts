@@ -1,6 +1,6 @@
-/** Keeps a request from ending a protection that it does not name. README.md has the rules. */
+/** Gives a spec the protections that its request does not end on purpose. README.md has the cases. */
 
-import { type Guard, passGuard } from "../../shared/domain/api/guard.ts";
+import { withMonitorSocket } from "../../shared/domain/labels/read-only-socket.ts";
 import { OFF } from "../../shared/domain/labels/service-labels.ts";
 import { widenedPorts, withLimitedPorts } from "../../shared/domain/network/limited-ports.ts";
 import type { Service } from "../../shared/domain/objects.ts";
@@ -10,102 +10,70 @@ import {
   withoutEnded,
   withPresentProtections,
 } from "../../shared/domain/specs/protections.ts";
-import type { ManagerFeature } from "../api/feature.ts";
-import { databasePortDoubts } from "./database-ports.ts";
+import type { Review } from "../judge/review.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
-import { protectNewSocket } from "./new-socket.ts";
-import { openPortDoubts } from "./open-ports.ts";
-import { protectPorts } from "./ports.ts";
-import { protectSecrets } from "./rotated-secrets.ts";
-import { lostRuleDoubts } from "./rules.ts";
+import { isNewReadOnlySocket } from "./new-socket.ts";
+import { keepAddresses } from "./ports.ts";
+import { revivedSecrets, rotatedSecretsOf, staleSecretText } from "./rotated-secrets.ts";
 import { protectSocket } from "./socket.ts";
 
 export interface Protected {
   /** The spec to check and to store. */
   readonly spec: ServiceSpec;
-  /** For `passGuard`. */
-  readonly doubts: readonly string[];
   /** Say what the service keeps although the request lacks it. */
   readonly notes: readonly string[];
 }
 
 /**
- * For a client's own spec.
- * @param isImport true for a service from a Swarm, which has its ports and mounts already
+ * Every request that gives a service a spec begins with this, which also tells the rules of it.
+ * @param stored undefined for a new service, or one that a rollback brings back
  */
 export function protectSpec(
   earlier: Earlier,
   given: ServiceSpec,
   stored: Service | undefined,
-  guard: Guard | undefined,
-  isImport = false,
+  review: Review,
 ): Protected {
+  const { intent, yes } = review;
+  if (intent === "rollback") return protectRollback(earlier, given, stored, review);
+  const { Name: name = "" } = given;
   const before = stored?.spec ?? {};
-  const ports = protectPorts(earlier, given, before, guard);
-  const socket = protectNewSocket(earlier.tx, ports.spec, isImport ? given : before, guard);
-  const doubts = [
-    ...lostRuleDoubts(earlier, given, stored, guard),
-    ...ports.doubts,
-    ...(isImport ? [] : databasePortDoubts(earlier, ports.spec, before, guard)),
-    ...(isImport ? [] : openPortDoubts(ports.spec, before, guard)),
-    ...socket.doubts,
-  ];
-  return { spec: withoutEnded(socket.spec), doubts, notes: ports.notes };
+  const { spec, notes } = keepAddresses(earlier, given, before, { intent, client: yes.client });
+  review.ask(spec, stored);
+  const limits = intent !== "import" && isNewReadOnlySocket(spec, before);
+  return {
+    spec: withoutEnded(limits ? withMonitorSocket(spec) : spec),
+    notes: notes.map((note) => review.alter({ name, ...note })),
+  };
 }
 
-/**
- * For an earlier spec, which says nothing of what came later.
- * @param stored undefined if the rollback brings back a removed service
- */
-export function protectRollback(
+/** An earlier spec says nothing of what came later. */
+function protectRollback(
   earlier: Earlier,
   version: ServiceSpec,
   stored: Service | undefined,
-  guard: Guard | undefined,
+  review: Review,
 ): Protected {
+  const { Name: name = "" } = version;
   const present = stored?.spec ?? {};
   const socket = protectSocket(version, stored);
   const kept = withPresentProtections(socket.spec, present);
   const claimed = widenedPorts(kept, claimedPorts(earlier, kept, present));
   const spec = withLimitedPorts(kept, {}, claimed);
-  const notes = PROTECTION_LABELS.filter(
-    ({ name }) => spec.Labels?.[name] !== version.Labels?.[name],
-  ).map(
-    ({ name }) =>
-      `${spec.Name} keeps its present ${name}, because a rollback opens nothing. To end that protection, set ${name}=${OFF}`,
-  );
-  const secrets = protectSecrets(earlier.tx, spec, stored, guard);
+  review.ask(spec, stored);
+  const labels = PROTECTION_LABELS.map((label) => label.name)
+    .filter((label) => spec.Labels?.[label] !== version.Labels?.[label])
+    .map((label) =>
+      review.alter({
+        name,
+        text: `${name} keeps its present ${label}, because a rollback opens nothing`,
+        ahead: `To end that protection, set ${label}=${OFF}`,
+      }),
+    );
+  const revived = revivedSecrets(earlier.tx, spec, stored);
+  const stale = rotatedSecretsOf(earlier.tx, spec).filter((secret) => !revived.includes(secret));
   return {
     spec,
-    doubts: [...lostRuleDoubts(earlier, spec, stored, guard), ...secrets.doubts],
-    notes: [...notes, ...socket.notes, ...secrets.notes],
+    notes: [...labels, ...socket.notes, ...stale.map((secret) => staleSecretText(name, secret))],
   };
-}
-
-/** For the rollback of a service without its stack. */
-export function protectServiceRollback(
-  earlier: Earlier,
-  version: ServiceSpec,
-  stored: Service,
-  guard: Guard | undefined,
-  features: readonly ManagerFeature[],
-): Protected {
-  const own = protectRollback(earlier, version, stored, guard);
-  const all = [
-    own,
-    ...features.flatMap((one) => one.checkRollback?.(earlier.tx, own.spec, stored, guard) ?? []),
-  ];
-  return {
-    spec: own.spec,
-    doubts: all.flatMap(({ doubts }) => doubts),
-    notes: all.flatMap(({ notes }) => notes),
-  };
-}
-
-/** Throws unless the request accepts the doubts. Returns the warnings for the client. */
-export function passProtections(
-  { doubts, notes }: Protected,
-  guard: Guard | undefined,
-): readonly string[] {
-  return [...passGuard(doubts, guard), ...notes];
 }

@@ -3,7 +3,6 @@
  * replaced, because those may have leaked. Data that a deploy has replaced go back like its specs.
  */
 
-import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { hasUnmarkedRotation } from "../../shared/domain/migration/secrets.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
@@ -72,55 +71,6 @@ export function specsInUse(tx: ReadTx, service: Service): readonly (ServiceSpec 
   return [spec, previousSpec, finished?.spec];
 }
 
-/** For the rollback of a service to an earlier spec. */
-export function protectSecrets(
-  tx: ReadTx,
-  version: ServiceSpec,
-  stored: Service | undefined,
-  guard: Guard | undefined,
-): { readonly doubts: readonly string[]; readonly notes: readonly string[] } {
-  const { Name = "" } = version;
-  const revived = revivedSecrets(tx, version, stored);
-  const kept = rotatedSecretsOf(tx, version).filter((secret) => !revived.includes(secret));
-  const command = sh`skep service rollback --yes ${Name}`;
-  return {
-    doubts: revived.map((secret) => rollbackDoubt(Name, secret, guard, command)),
-    notes: kept.map((secret) => staleSecretText(Name, secret)),
-  };
-}
-
-/**
- * @param name of the service or the stack that goes back
- * @param command makes the same rollback for a client that can't confirm
- */
-export function rollbackDoubt(
-  name: string,
-  { spec }: Secret,
-  guard: Guard | undefined,
-  command: string,
-): string {
-  return doubtFor(guard, `${name} would get ${earlierData(spec)}`, {
-    skep: "To go back anyway, add --yes",
-    docker: `To go back anyway, use skep with --yes, as in \`${command}\``,
-  });
-}
-
-/** For the data that a deploy sends. Its file may be older than a colleague's rotation. */
-export function deployedSecretDoubts(
-  tx: ReadTx,
-  file: { readonly spec: SecretSpec; readonly data: Uint8Array | undefined },
-  guard: Guard | undefined,
-): readonly string[] {
-  if (rotationAfter(tx, file) === undefined) return [];
-  const update = "Put the new data into the secret's file";
-  const set = sh`skep secret set ${file.spec.Name ?? ""} FILE`;
-  const ahead = {
-    skep: `${update} or variable. To deploy the earlier data anyway, add --yes`,
-    docker: `${update}. To deploy the earlier data anyway, first run \`${set}\``,
-  };
-  return [doubtFor(guard, `this deploy has ${earlierData(file.spec)}`, ahead)];
-}
-
 export function staleSecretText(service: string, { spec }: Secret): string {
   const set = sh`skep secret set ${spec.Name ?? ""} FILE`;
   return `${service} still has ${earlierData(spec)}. To give it the new data, run \`${set}\` again`;
@@ -130,6 +80,6 @@ function secretIds(spec: ServiceSpec | undefined): readonly string[] {
   return (spec?.TaskTemplate?.ContainerSpec?.Secrets ?? []).map(({ SecretID = "" }) => SecretID);
 }
 
-function earlierData({ Name }: SecretSpec): string {
+export function earlierData({ Name }: SecretSpec): string {
   return `earlier data of the secret ${Name}, which were replaced outside a deploy and may have leaked`;
 }

@@ -1,6 +1,5 @@
 /** Guards a site against losing its password, its allow list or its rate limit. */
 
-import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { type Label, OFF } from "../../shared/domain/labels/service-labels.ts";
 import { statedAddresses } from "../../shared/domain/network/limited-ports.ts";
@@ -10,7 +9,9 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { portOf } from "../../shared/domain/specs/published-ports.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { ALLOW_LABEL, AUTH_LABEL, RATE_LABEL } from "../../shared/features/sites/rule-labels.ts";
-import { type Earlier, earlierRules } from "./earlier.ts";
+import type { Harm } from "../../shared/node/judge.ts";
+import { ALL_SPECS, type ChangeRule, eachService } from "../judge/change.ts";
+import { type Earlier, earlierOf, earlierRules } from "./earlier.ts";
 import { routedPlacesOf } from "./next-claims.ts";
 
 const NOUNS: ReadonlyMap<Label, string> = new Map<Label, string>([
@@ -21,12 +22,22 @@ const NOUNS: ReadonlyMap<Label, string> = new Map<Label, string>([
 /** An allow list may have hundreds of networks. */
 const MAX_QUOTED_LENGTH = 120;
 
-export function lostRuleDoubts(
+export const SITE_PROTECTION: ChangeRule = {
+  id: "site-protection",
+  verdict: "asks",
+  protects: "a site's password, allow list and rate limit",
+  finds: "serve the site without one that it has or had",
+  instead: "give the service that label again, or set it to `off`",
+  check: eachService(ALL_SPECS, ({ asked, stored }, change) =>
+    lostRules(earlierOf(change), asked, stored),
+  ),
+};
+
+function lostRules(
   earlier: Earlier,
   spec: ServiceSpec,
   stored: Service | undefined,
-  guard: Guard | undefined,
-): readonly string[] {
+): readonly Omit<Harm, "name">[] {
   const before = stored?.spec ?? {};
   const places = routedPlacesOf(spec);
   const served = routedPlacesOf(before);
@@ -40,10 +51,10 @@ export function lostRuleDoubts(
     const own = labelOf(before, label) === undefined ? undefined : before.Labels?.[name];
     const site = own ? ownSite : taken.find(({ rules }) => rules.includes(name))?.place;
     if (site === undefined) return [];
-    const harm = `${spec.Name} would serve ${site} without its ${noun}`;
+    const text = `${spec.Name} would serve ${site} without its ${noun}`;
     const kept = own && own.length <= MAX_QUOTED_LENGTH ? `${name}=${own}` : name;
     const keep = `To keep it, give the service the label ${kept} (in a file, under deploy.labels)`;
-    return doubtFor(guard, harm, `${keep}. To end it on purpose, set ${name}=${OFF}`);
+    return { text, ahead: `${keep}. To end it on purpose, set ${name}=${OFF}` };
   });
 }
 

@@ -257,12 +257,12 @@ export function misfitOf(
   tx: ReadTx,
   service: Described,
   tasks: number = mostTasks(service.spec),
-): string | undefined {
+): { readonly text: string; readonly ahead: string } | undefined {
   const why = sharesHome(service.spec) ? whyNotOnOneNode(service.spec, tasks) : undefined;
   const [volume] = why === undefined ? [] : sharableVolumes(tx, service);
-  return (
-    volume &&
-    `${tasks} replicas share the volume ${volume.name}, so they run on one node, but ${why}. If each ` +
-      `node may have a volume of its own instead, add the label ${VOLUME_LABEL.name}=anywhere`
-  );
+  if (volume === undefined) return undefined;
+  return {
+    text: `${tasks} replicas share the volume ${volume.name}, so they run on one node, but ${why}`,
+    ahead: `If each node may have a volume of its own instead, add the label ${VOLUME_LABEL.name}=anywhere`,
+  };
 }

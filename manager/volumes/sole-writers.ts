@@ -3,7 +3,6 @@
  * starts nowhere else anyway. These rules hold back those whose storage every node may reach.
  */
 
-import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { absenceOf, isAnswering, witnessOf } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -20,6 +19,8 @@ import {
 } from "../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { ChangeRule, Fact } from "../judge/change.ts";
 import { binds, isOnEveryNode } from "./home.ts";
 import { allowsSeveralWriters, forbidsSecondWriter, needsHome, waitsFor } from "./policy.ts";
 import { type TieFacts, trackedVolumesOf } from "./ties.ts";
@@ -104,11 +105,26 @@ export function answeringText(node: Node): string {
 
 export const SILENCE_IT = "Start skepd there, or switch the machine off";
 
-/** For a command that gives up the tasks of a node that is down, on the operator's word. */
-export function guardAnswering(node: Node | undefined, guard: Guard | undefined): void {
-  if (node === undefined || !isAnswering(node)) return;
-  const ahead = (yes: string): string =>
-    `${SILENCE_IT} and wait 10 s. If you have stopped its containers, add ${yes}`;
-  const ways = { skep: ahead("--yes"), docker: ahead("guard=accept to the query") };
-  passGuard([doubtFor(guard, answeringText(node), ways)], guard);
-}
+/** The nodes whose tasks a command gives up, on the operator's word that those have ended. */
+export const GIVEN_UP_NODES: Fact<NodeId> = { name: "nodes that are given up" };
+
+export const NODE_ANSWERS: ChangeRule = {
+  id: "node-answers",
+  verdict: "asks",
+  protects: "data with one writer",
+  finds: "give up the tasks of a node that is down, although its machine still answers",
+  instead: "start skepd there, or switch the machine off",
+  check: ({ before, facts }) =>
+    facts(GIVEN_UP_NODES).flatMap((id) => {
+      const node = before.get("node", id);
+      if (node === undefined || !isAnswering(node)) return [];
+      const ahead = `${SILENCE_IT} and wait 10 s. Go on only if you have stopped its containers`;
+      return {
+        kind: "node",
+        name: hostnameOf(node),
+        text: answeringText(node),
+        essence: id,
+        ahead,
+      };
+    }),
+};

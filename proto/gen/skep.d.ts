@@ -7132,6 +7132,10 @@ export namespace skep {
 
             guard: string;
 
+            accept: string;
+
+            takesRefusal: boolean;
+
             static encode(message: skep.v1.CreateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateRequest & skep.v1.CreateRequest.$Shape;
@@ -7153,6 +7157,10 @@ export namespace skep {
 
                 guard?: (string|null);
 
+                accept?: (string|null);
+
+                takesRefusal?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -7172,6 +7180,8 @@ export namespace skep {
 
             warnings: string[];
 
+            refusalJson: Uint8Array;
+
             static encode(message: skep.v1.CreateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateResponse & skep.v1.CreateResponse.$Shape;
@@ -7184,6 +7194,8 @@ export namespace skep {
                 id?: (string|null);
 
                 warnings?: (string[]|null);
+
+                refusalJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7228,6 +7240,10 @@ export namespace skep {
 
             guard: string;
 
+            accept: string;
+
+            takesRefusal: boolean;
+
             static encode(message: skep.v1.UpdateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateRequest & skep.v1.UpdateRequest.$Shape;
@@ -7265,6 +7281,10 @@ export namespace skep {
 
                 guard?: (string|null);
 
+                accept?: (string|null);
+
+                takesRefusal?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -7282,6 +7302,8 @@ export namespace skep {
 
             warnings: string[];
 
+            refusalJson: Uint8Array;
+
             static encode(message: skep.v1.UpdateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateResponse & skep.v1.UpdateResponse.$Shape;
@@ -7292,6 +7314,8 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
+
+                refusalJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7318,6 +7342,10 @@ export namespace skep {
 
             caller: string;
 
+            guard: string;
+
+            accept: string;
+
             static encode(message: skep.v1.RemoveRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RemoveRequest & skep.v1.RemoveRequest.$Shape;
@@ -7336,6 +7364,10 @@ export namespace skep {
                 client?: (string|null);
 
                 caller?: (string|null);
+
+                guard?: (string|null);
+
+                accept?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7604,6 +7636,10 @@ export namespace skep {
 
             guard: string;
 
+            accept: string;
+
+            takesRefusal: boolean;
+
             static encode(message: skep.v1.ServiceActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionRequest & skep.v1.ServiceActionRequest.$Shape;
@@ -7625,6 +7661,10 @@ export namespace skep {
 
                 guard?: (string|null);
 
+                accept?: (string|null);
+
+                takesRefusal?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -7642,6 +7682,8 @@ export namespace skep {
 
             warnings: string[];
 
+            refusalJson: Uint8Array;
+
             static encode(message: skep.v1.ServiceActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
@@ -7652,6 +7694,8 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
+
+                refusalJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7680,6 +7724,10 @@ export namespace skep {
 
             guard: string;
 
+            accept: string;
+
+            takesRefusal: boolean;
+
             static encode(message: skep.v1.ClusterActionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionRequest & skep.v1.ClusterActionRequest.$Shape;
@@ -7701,6 +7749,10 @@ export namespace skep {
 
                 guard?: (string|null);
 
+                accept?: (string|null);
+
+                takesRefusal?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -7720,6 +7772,8 @@ export namespace skep {
 
             answerJson: Uint8Array;
 
+            refusalJson: Uint8Array;
+
             static encode(message: skep.v1.ClusterActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
@@ -7732,6 +7786,8 @@ export namespace skep {
                 warnings?: (string[]|null);
 
                 answerJson?: (Uint8Array|null);
+
+                refusalJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -21415,6 +21415,10 @@ export const skep = $root.skep = (() => {
 
             CreateRequest.prototype.guard = "";
 
+            CreateRequest.prototype.accept = "";
+
+            CreateRequest.prototype.takesRefusal = false;
+
             CreateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21434,6 +21438,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
+                if (message.accept != null && $Object.hasOwnProperty.call(message, "accept") && message.accept !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.accept);
+                if (message.takesRefusal != null && $Object.hasOwnProperty.call(message, "takesRefusal") && message.takesRefusal !== false)
+                    writer.uint32(/* id 24, wireType 0 =*/192).bool(message.takesRefusal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21521,6 +21529,24 @@ export const skep = $root.skep = (() => {
                                 delete message.guard;
                             continue;
                         }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accept = value;
+                            else
+                                delete message.accept;
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.takesRefusal = value;
+                            else
+                                delete message.takesRefusal;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -21555,6 +21581,8 @@ export const skep = $root.skep = (() => {
 
             CreateResponse.prototype.warnings = $util.emptyArray;
 
+            CreateResponse.prototype.refusalJson = $util.newBuffer([]);
+
             CreateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21567,6 +21595,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                if (message.refusalJson != null && $Object.hasOwnProperty.call(message, "refusalJson") && message.refusalJson.length)
+                    writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.refusalJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21615,6 +21645,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refusalJson = value;
+                            else
+                                delete message.refusalJson;
                             continue;
                         }
                     }
@@ -21674,6 +21713,10 @@ export const skep = $root.skep = (() => {
 
             UpdateRequest.prototype.guard = "";
 
+            UpdateRequest.prototype.accept = "";
+
+            UpdateRequest.prototype.takesRefusal = false;
+
             UpdateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21709,6 +21752,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
+                if (message.accept != null && $Object.hasOwnProperty.call(message, "accept") && message.accept !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.accept);
+                if (message.takesRefusal != null && $Object.hasOwnProperty.call(message, "takesRefusal") && message.takesRefusal !== false)
+                    writer.uint32(/* id 24, wireType 0 =*/192).bool(message.takesRefusal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21868,6 +21915,24 @@ export const skep = $root.skep = (() => {
                                 delete message.guard;
                             continue;
                         }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accept = value;
+                            else
+                                delete message.accept;
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.takesRefusal = value;
+                            else
+                                delete message.takesRefusal;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -21900,6 +21965,8 @@ export const skep = $root.skep = (() => {
 
             UpdateResponse.prototype.warnings = $util.emptyArray;
 
+            UpdateResponse.prototype.refusalJson = $util.newBuffer([]);
+
             UpdateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21910,6 +21977,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                if (message.refusalJson != null && $Object.hasOwnProperty.call(message, "refusalJson") && message.refusalJson.length)
+                    writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.refusalJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21923,7 +21992,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -21949,6 +22018,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refusalJson = value;
+                            else
+                                delete message.refusalJson;
                             continue;
                         }
                     }
@@ -21990,6 +22068,10 @@ export const skep = $root.skep = (() => {
 
             RemoveRequest.prototype.caller = "";
 
+            RemoveRequest.prototype.guard = "";
+
+            RemoveRequest.prototype.accept = "";
+
             RemoveRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -22007,6 +22089,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.client);
                 if (message.caller != null && $Object.hasOwnProperty.call(message, "caller") && message.caller !== "")
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
+                if (message.accept != null && $Object.hasOwnProperty.call(message, "accept") && message.accept !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.accept);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22083,6 +22169,24 @@ export const skep = $root.skep = (() => {
                                 message.caller = value;
                             else
                                 delete message.caller;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.guard = value;
+                            else
+                                delete message.guard;
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accept = value;
+                            else
+                                delete message.accept;
                             continue;
                         }
                     }
@@ -22826,6 +22930,10 @@ export const skep = $root.skep = (() => {
 
             ServiceActionRequest.prototype.guard = "";
 
+            ServiceActionRequest.prototype.accept = "";
+
+            ServiceActionRequest.prototype.takesRefusal = false;
+
             ServiceActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -22845,6 +22953,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
+                if (message.accept != null && $Object.hasOwnProperty.call(message, "accept") && message.accept !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.accept);
+                if (message.takesRefusal != null && $Object.hasOwnProperty.call(message, "takesRefusal") && message.takesRefusal !== false)
+                    writer.uint32(/* id 24, wireType 0 =*/192).bool(message.takesRefusal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22932,6 +23044,24 @@ export const skep = $root.skep = (() => {
                                 delete message.guard;
                             continue;
                         }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accept = value;
+                            else
+                                delete message.accept;
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.takesRefusal = value;
+                            else
+                                delete message.takesRefusal;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22964,6 +23094,8 @@ export const skep = $root.skep = (() => {
 
             ServiceActionResponse.prototype.warnings = $util.emptyArray;
 
+            ServiceActionResponse.prototype.refusalJson = $util.newBuffer([]);
+
             ServiceActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -22974,6 +23106,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                if (message.refusalJson != null && $Object.hasOwnProperty.call(message, "refusalJson") && message.refusalJson.length)
+                    writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.refusalJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22987,7 +23121,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -23013,6 +23147,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refusalJson = value;
+                            else
+                                delete message.refusalJson;
                             continue;
                         }
                     }
@@ -23056,6 +23199,10 @@ export const skep = $root.skep = (() => {
 
             ClusterActionRequest.prototype.guard = "";
 
+            ClusterActionRequest.prototype.accept = "";
+
+            ClusterActionRequest.prototype.takesRefusal = false;
+
             ClusterActionRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -23075,6 +23222,10 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.caller);
                 if (message.guard != null && $Object.hasOwnProperty.call(message, "guard") && message.guard !== "")
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.guard);
+                if (message.accept != null && $Object.hasOwnProperty.call(message, "accept") && message.accept !== "")
+                    writer.uint32(/* id 23, wireType 2 =*/186).string(message.accept);
+                if (message.takesRefusal != null && $Object.hasOwnProperty.call(message, "takesRefusal") && message.takesRefusal !== false)
+                    writer.uint32(/* id 24, wireType 0 =*/192).bool(message.takesRefusal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23162,6 +23313,24 @@ export const skep = $root.skep = (() => {
                                 delete message.guard;
                             continue;
                         }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.accept = value;
+                            else
+                                delete message.accept;
+                            continue;
+                        }
+                    case 24: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.takesRefusal = value;
+                            else
+                                delete message.takesRefusal;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -23196,6 +23365,8 @@ export const skep = $root.skep = (() => {
 
             ClusterActionResponse.prototype.answerJson = $util.newBuffer([]);
 
+            ClusterActionResponse.prototype.refusalJson = $util.newBuffer([]);
+
             ClusterActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -23208,6 +23379,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
                 if (message.answerJson != null && $Object.hasOwnProperty.call(message, "answerJson") && message.answerJson.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.answerJson);
+                if (message.refusalJson != null && $Object.hasOwnProperty.call(message, "refusalJson") && message.refusalJson.length)
+                    writer.uint32(/* id 20, wireType 2 =*/162).bytes(message.refusalJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23256,6 +23429,15 @@ export const skep = $root.skep = (() => {
                                 message.answerJson = value;
                             else
                                 delete message.answerJson;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.refusalJson = value;
+                            else
+                                delete message.refusalJson;
                             continue;
                         }
                     }

@@ -57,7 +57,7 @@ export function judge<Change>(
       return isAccepted ? { ...finding, IsAccepted: true } : finding;
     }),
   );
-  return [...new Map(findings.map((one) => [one.ID, one])).values()];
+  return Array.from(Map.groupBy(findings, ({ ID }) => ID).values(), ([first]) => first as Finding);
 }
 
 /** For what Skep changes in a request by itself, so that it does no harm. */

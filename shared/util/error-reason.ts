@@ -100,6 +100,7 @@ export interface Finding {
   readonly Kind:
     | "service"
     | "secret"
+    | "config"
     | "network"
     | "variables"
     | "stack"

@@ -19,6 +19,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isOnNode, isWanted, type TaskState } from "../../shared/domain/task-state.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { node } from "./objects.ts";
+import { reviewed } from "./review.ts";
 import { STEP_MS, VirtualCluster } from "./virtual-cluster.ts";
 
 const NO_BYTES = new Uint8Array();
@@ -89,20 +90,23 @@ export class OrderCluster extends VirtualCluster {
 
   #put(tx: WriteTx, spec: ServiceSpec, rollback: "" | "previous" = ""): void {
     const [stored] = tx.by("service", "name", spec.Name ?? "");
-    if (stored === undefined) {
-      createService(tx, this.context.newId(), spec, { registryAuth: NO_BYTES }, this.context);
-      return;
-    }
-    const { id, meta } = stored;
-    const request = { id, versionIndex: meta.versionIndex, specJson: NO_BYTES, rollback };
-    updateService(tx, updateRequest({ kind: "service", ...request }), spec, this.context);
+    reviewed(tx, this.context, (context) => {
+      if (rollback !== "") context.review.intent = "rollback";
+      if (stored === undefined)
+        return createService(tx, context.newId(), spec, { registryAuth: NO_BYTES }, context);
+      const { id, meta } = stored;
+      const request = { id, versionIndex: meta.versionIndex, specJson: NO_BYTES, rollback };
+      return updateService(tx, updateRequest({ kind: "service", ...request }), spec, context);
+    });
   }
 
   async act(name: string, action: string): Promise<void> {
     const argumentsJson = new TextEncoder().encode("{}");
     const act = parseAction([SERVICE_ACTIONS, STOP.serviceActions], { action, argumentsJson });
     const context = { ...this.context, client: "", views: new DutyViews() };
-    await this.store.update((tx) => act(tx, this.service(name), context));
+    await this.store.update((tx) =>
+      reviewed(tx, context, (own) => act(tx, this.service(name), own)),
+    );
   }
 
   /** Sets a secret of the stack, as a deploy does or as `skep secret set` does. Returns its reference. */

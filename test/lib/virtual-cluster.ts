@@ -3,6 +3,7 @@
  * virtual time. A subclass plays the agents: `ModelCluster` and `OrderCluster` write the tasks'
  * states themselves, and `VolumeCluster` runs real task loops.
  */
+
 import { setMaxListeners } from "node:events";
 import type { DutyPorts } from "../../manager/api/feature.ts";
 import { startDeciding } from "../../manager/duties/deciding-duties.ts";
@@ -17,6 +18,7 @@ import { type NodeId, newId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "./hand-clock.ts";
+import { newReview } from "./review.ts";
 
 export const STEP_MS = 500;
 
@@ -66,7 +68,14 @@ export class VirtualCluster {
   /** What a write needs beside its transaction. */
   get context() {
     const now = this.clock.now();
-    return { now, features: FEATURES, views: NO_VIEWS, newId: () => newId<string>(this.rng) };
+    const review = newReview({ now });
+    return {
+      now,
+      features: FEATURES,
+      views: NO_VIEWS,
+      review,
+      newId: () => newId<string>(this.rng),
+    };
   }
 
   async changeNode(id: string, change: NodeChange): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { TaskWorker } from "../../agent/task/worker-loop.ts";
 import { parseAction } from "../../manager/api/action.ts";
-import { settleMounts } from "../../manager/control/mount-writes.ts";
+import { settleMountsOf } from "../../manager/control/mount-writes.ts";
 import { removeNode } from "../../manager/control/node-writes.ts";
 import { checkService } from "../../manager/control/service-checks.ts";
 import { applyStatuses, type ReportedStatus } from "../../manager/dispatcher/statuses.ts";
@@ -12,9 +12,8 @@ import { changedService, newService } from "../../manager/orchestrator/next-spec
 import { FEATURES } from "../../manager/process/features.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
-import { NO_VIEWS } from "../../manager/topics/duty-views.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
-import type { Guard } from "../../shared/domain/api/guard.ts";
+import type { Guard } from "../../shared/domain/api/findings.ts";
 import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
@@ -22,6 +21,7 @@ import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import { type NodeId, newId, type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { type NodeOptions, node } from "./objects.ts";
+import { reviewed } from "./review.ts";
 import { bySlotAndAge, STEP_MS, VirtualCluster } from "./virtual-cluster.ts";
 import { VolumeMachine } from "./volume-machine.ts";
 
@@ -75,8 +75,10 @@ export class VolumeCluster extends VirtualCluster {
     return cluster;
   }
 
-  get #guarding() {
-    return { views: NO_VIEWS, guard: this.guard };
+  /** Puts the written service through the check of mounts and the rules. Returns the warnings. */
+  #settle(tx, id, before) {
+    const context = { ...this.context, guard: this.guard };
+    return reviewed(tx, context, (own) => settleMountsOf(tx, id, before, own));
   }
 
   /** Lets a subclass's agents work before each step of the clock. */
@@ -124,7 +126,7 @@ export class VolumeCluster extends VirtualCluster {
       const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
-      const ofMounts = settleMounts(tx, write.service.id, undefined, this.#guarding);
+      const ofMounts = this.#settle(tx, write.service.id, undefined);
       return [...warnings, ...ofMounts];
     });
   }
@@ -140,7 +142,7 @@ export class VolumeCluster extends VirtualCluster {
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
       const warnings = checkService(tx, spec, service, FEATURES, this.clock.now());
-      const ofMounts = settleMounts(tx, service.id, service, this.#guarding);
+      const ofMounts = this.#settle(tx, service.id, service);
       return [...warnings, ...ofMounts];
     });
   }
@@ -162,7 +164,9 @@ export class VolumeCluster extends VirtualCluster {
   async act(action: string, document: object): Promise<readonly string[]> {
     const argumentsJson = new TextEncoder().encode(JSON.stringify(document));
     const act = parseAction([VOLUMES.clusterActions ?? {}], { action, argumentsJson });
-    return await this.store.update((tx) => act(tx, this.clock.now(), { now: this.clock.now() }));
+    return await this.store.update((tx) =>
+      reviewed(tx, this.context, (own) => act(tx, own.now, own)),
+    );
   }
 
   forget(...Names: readonly string[]): Promise<readonly string[]> {

@@ -2,6 +2,7 @@
 
 import { controlService } from "../../../proto/gen/services.ts";
 import type { Method } from "../../../proto/method.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -35,7 +36,15 @@ export function serveControl(
         throw new ClusterError("ABORTED", "this manager does not lead the swarm: please try again");
       }
       const signal = withTimeout(context.signal, REQUEST_TIMEOUT_MS);
-      return answer(request as DecodedRequest<Request>, signal, context);
+      try {
+        return await answer(request as DecodedRequest<Request>, signal, context);
+      } catch (error) {
+        const { takesRefusal }: { readonly takesRefusal?: boolean } = request;
+        if (!takesRefusal || !(error instanceof ClusterError && error.reason?.findings))
+          throw error;
+        const { code, message, reason } = error;
+        return { refusalJson: jsonBytes({ code, message, reason }) } as Response;
+      }
     });
   const { writes } = control;
   serve(controlService.create, (request, signal) => writes.create(checkCreate(request), signal));

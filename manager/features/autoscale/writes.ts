@@ -116,10 +116,11 @@ function pin(
   { Replicas: replicas = wantedReplicas(service) }: { readonly Replicas?: number },
 ): void {
   rangeIn(service);
+  const misfit = misfitOf(tx, service, replicas);
   const problem =
     replicas > 1 && hasFixedAddress(service.spec)
       ? "only one task can have an address: expected at most 1 replica"
-      : (whyNotSeveral(service.spec, replicas) ?? misfitOf(tx, service, replicas));
+      : (whyNotSeveral(service.spec, replicas) ?? (misfit && `${misfit.text}. ${misfit.ahead}`));
   if (problem !== undefined) refuse("Replicas", `${replicas}: ${problem}`);
   const scale = { replicas, isPinned: true, sinceMs: now, reason: "a user pinned the count" };
   tx.update("service", { ...service, scale });

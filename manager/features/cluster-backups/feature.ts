@@ -12,7 +12,7 @@ import { backUpCluster, followClusterBackup, makeSheet } from "./actions.ts";
 import { startClusterBackups } from "./backups-loop.ts";
 import { clusterBackupFindings, LOCAL_BACKUPS, localBackupFindings } from "./problems.ts";
 import { backupOf, lastInPlace, requireSchedule } from "./record.ts";
-import { checkSecret, removeSchedule, reportOf, setSchedule } from "./schedule.ts";
+import { BACKUP_PASSWORD, checkSecret, removeSchedule, reportOf, setSchedule } from "./schedule.ts";
 
 const showSchedule: HandlerOf<"GET /skep/v1/backup/schedule"> = ({ signal, now }, ports) =>
   read(ports, signal, (tx) => json(reportOf(tx, requireSchedule(tx), now)));
@@ -70,6 +70,7 @@ const ROUTES: readonly Route[] = [
 ];
 
 export const CLUSTER_BACKUPS: ManagerFeature = {
+  rules: [BACKUP_PASSWORD],
   problemChecks: [seldom(clusterBackupFindings), seldom(localBackupFindings)],
   checkSecret,
   actingDuty(ports, signal) {

@@ -1,7 +1,6 @@
 /** Sets, shows and removes the schedule of the cluster's backups. */
 
 import type { Done } from "../../../shared/contract/common.ts";
-import { doubtFor, passGuard, type WayAhead } from "../../../shared/domain/api/guard.ts";
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
@@ -14,11 +13,11 @@ import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-sec
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
-
 import { bareText } from "../../../shared/util/typed-text.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { cleanValue } from "../../control/respell-labels.ts";
+import type { ChangeRule } from "../../judge/change.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -59,9 +58,25 @@ const ON_CLUSTER =
   "the place is a folder, or an address of this cluster. Unless it leads to another machine's disk, the backups are lost with the cluster";
 const SAME_PASSWORD =
   "has the same password for its backups, so a worker that holds its volume could read the cluster's keys. If you don't trust every worker, give --password a secret of its own";
-const KEYS_ADDED: WayAhead = {
-  skep: "If each has it, go on with --yes",
-  docker: "If each has it, send guard=accept",
+
+export const BACKUP_PASSWORD: ChangeRule = {
+  id: "backup-password",
+  verdict: "asks",
+  protects: "the stacks' backups",
+  finds: "give the cluster's backups another password, from which those of the stacks derive",
+  instead: "keep the password, or first run `restic key add` on each repository and accept",
+  check: ({ written, before: earlier, after: tx }) =>
+    written.flatMap(({ table, before, after }) => {
+      if (table !== "clusterBackup" || before === undefined || after === undefined) return [];
+      if (passwordOf(earlier, before.secrets) === passwordOf(tx, after.secrets)) return [];
+      const ahead = "Go on only if each has it";
+      return stacksAtStake(tx, after.secrets).map((text) => ({
+        kind: "cluster",
+        name: "backups",
+        text,
+        ahead,
+      }));
+    }),
 };
 
 /** Accepts the spellings that the label of a volume's backups accepts, and returns the clean one. */
@@ -95,7 +110,7 @@ export const setSchedule: AnsweringAction<ScheduleChange> = (document) => {
   const given = conform(document, SET, "");
   const { expression, timezone } = cleanTimes(SCHEDULE_LABEL, given.Schedule, given.Timezone);
   const keep = cleanOption("Keep", KEEP_LABEL, given.Keep);
-  return (tx, now, { guard }) => {
+  return (tx, now) => {
     const stored = backupOf(tx);
     const before = stored && partsOf(stored.schedule);
     const times = {
@@ -128,16 +143,10 @@ export const setSchedule: AnsweringAction<ScheduleChange> = (document) => {
       ...((given.Teams ?? servesTeams) && { servesTeams: true }),
       ...((given.Stacks ?? servesStacks) && { servesStacks: true }),
     };
-    const isNewKey = stored && passwordOf(tx, stored.secrets) !== passwordOf(tx, secrets);
-    const risks = isNewKey ? stacksAtStake(tx, secrets) : [];
-    const accepted = passGuard(
-      risks.map((risk) => doubtFor(guard, risk, KEYS_ADDED)),
-      guard,
-    );
     const users = usersOfPlace(tx);
     if (stored === undefined) tx.create("clusterBackup", record);
     else tx.update("clusterBackup", record);
-    const Warnings = [...warningsOf(tx, secrets), ...accepted];
+    const Warnings = warningsOf(tx, secrets);
     const remaining = new Set(usersOfPlace(tx));
     const ShutOut = users.filter((name) => !remaining.has(name));
     return { answer: { ...reportOf(tx, record, now), Warnings, ShutOut } };

@@ -3,16 +3,16 @@
 import type { EncryptedNetworks } from "../../../shared/contract/cluster.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
-import type { ClusterFollower, ManagerFeature } from "../../api/feature.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { plainNetworkNotices } from "./plain-networks.ts";
-import { EncryptionSwitch } from "./switch-driver.ts";
+import { encryptAll } from "./switch-driver.ts";
 import { offerTrials } from "./trials-driver.ts";
 
-const encryptNetworks: AnsweringAction<EncryptedNetworks> = () => {
-  const encryption = new EncryptionSwitch();
-  return (tx, _now, { views }) => {
-    const Networks = encryption.encryptAll(tx, views);
+const encryptNetworks: AnsweringAction<EncryptedNetworks> =
+  () =>
+  (tx, _now, { views }) => {
+    const Networks = encryptAll(tx, views);
     const cluster = onlyCluster(tx);
     if (cluster.spec.NetworkDefaults?.Encrypted !== true) {
       const spec = { ...cluster.spec, NetworkDefaults: { Encrypted: true } };
@@ -20,20 +20,14 @@ const encryptNetworks: AnsweringAction<EncryptedNetworks> = () => {
     }
     return { answer: { Networks } };
   };
-};
-
-/** Docker's clients send the whole spec back, so only a change from off to on asks for the switch. */
-function followSetting(): ClusterFollower {
-  const encryption = new EncryptionSwitch();
-  return (tx, spec, stored, views) => {
-    const [is, was] = [spec, stored].map(({ NetworkDefaults }) => NetworkDefaults?.Encrypted);
-    if (is && !was) encryption.encryptAll(tx, views);
-  };
-}
 
 export const ENCRYPTION: ManagerFeature = {
   problemChecks: [plainNetworkNotices],
-  followCluster: followSetting,
+  // Docker's clients send the whole spec back, so only a change from off to on asks for the switch.
+  followCluster(tx, spec, stored, views) {
+    if (spec.NetworkDefaults?.Encrypted && !stored.NetworkDefaults?.Encrypted)
+      encryptAll(tx, views);
+  },
   actingDuty: offerTrials,
   clusterActions: { "encrypt-networks": encryptNetworks },
   routes: [

@@ -1,8 +1,9 @@
 /** Encrypts networks that exist, in one write, after the nodes have shown that their tunnels work. */
+
 import { isPlainByDefault, withEncryption } from "../../../shared/domain/network/encrypted.ts";
 import type { Network } from "../../../shared/domain/objects.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { AskFirst } from "../../api/action.ts";
+import { answerTo } from "../../judge/inquiry.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../../topics/duty-views.ts";
 import {
@@ -17,41 +18,39 @@ import { TRIALS } from "./trials-driver.ts";
 /** An error's text must fit into the headers of gRPC. */
 const MAX_OBSTACLES = 5;
 
-/** Serves one request, whose write runs again when the nodes have reported. */
-export class EncryptionSwitch {
-  #reports: TrialReports | undefined;
-
-  /**
-   * Throws `AskFirst` until the nodes have tried, and a refusal if the switch would cut some off.
-   * @param views NO_VIEWS for a write that is only rehearsed, which tries no tunnel
-   */
-  encrypt(tx: WriteTx, views: ViewReader, networks: readonly Network[]): void {
-    if (networks.length === 0) return;
-    refuseFor(nodeObstacles(tx, networks));
-    if (views !== NO_VIEWS) refuseFor(trialObstacles(tx, this.#tried(tx, views, networks)));
-    for (const network of networks) {
-      const kept = hasBridges(tx, network) && { keepsPlainMtu: true };
-      tx.update("network", { ...network, spec: withEncryption(network.spec), ...kept });
-    }
+/**
+ * Throws a refusal if the switch would cut some nodes off.
+ * @param views NO_VIEWS for a write that is only rehearsed, which tries no tunnel
+ */
+export function encrypt(tx: WriteTx, views: ViewReader, networks: readonly Network[]): void {
+  if (networks.length === 0) return;
+  refuseFor(nodeObstacles(tx, networks));
+  if (views !== NO_VIEWS) refuseFor(trialObstacles(tx, tried(tx, views, networks)));
+  for (const network of networks) {
+    const kept = hasBridges(tx, network) && { keepsPlainMtu: true };
+    tx.update("network", { ...network, spec: withEncryption(network.spec), ...kept });
   }
+}
 
-  /** Encrypts each overlay network that does not say `encrypted=false`. Returns their names. */
-  encryptAll(tx: WriteTx, views: ViewReader): readonly string[] {
-    const networks = [...tx.all("network")].filter(({ spec }) => isPlainByDefault(spec));
-    this.encrypt(tx, views, networks);
-    return networks.map(({ spec }) => spec.Name ?? "").sort();
-  }
+/** Encrypts each overlay network that does not say `encrypted=false`. Returns their names. */
+export function encryptAll(tx: WriteTx, views: ViewReader): readonly string[] {
+  const networks = [...tx.all("network")].filter(({ spec }) => isPlainByDefault(spec));
+  encrypt(tx, views, networks);
+  return networks.map(({ spec }) => spec.Name ?? "").sort();
+}
 
-  #tried(tx: ReadTx, views: ViewReader, networks: readonly Network[]): TrialReports {
-    const orders = planTrials(tx, networks);
-    if (orders.size === 0) return new Map();
-    const run =
-      views.read(TRIALS) ?? refuse("", "the leader has just changed. Try again", "UNAVAILABLE");
-    if (this.#reports !== undefined) return this.#reports;
-    throw new AskFirst(async (signal) => {
-      this.#reports = await run(orders, signal);
-    });
-  }
+function tried(tx: ReadTx, views: ViewReader, networks: readonly Network[]): TrialReports {
+  const orders = planTrials(tx, networks);
+  if (orders.size === 0) return new Map();
+  const run =
+    views.read(TRIALS) ?? refuse("", "the leader has just changed. Try again", "UNAVAILABLE");
+  const silence = new Map(Array.from(orders.keys(), (nodeId) => [nodeId, undefined]));
+  return answerTo(views, {
+    kind: "tunnels",
+    key: "",
+    ask: (signal) => run(orders, signal),
+    silence,
+  });
 }
 
 function refuseFor(obstacles: readonly string[]): void {

@@ -42,7 +42,7 @@ import {
   withLastingMount,
   withLastingMounts,
 } from "../../volumes/lasting-mounts.ts";
-import { ANSWERS, keyOf, type Look } from "../../volumes/mounts/looks.ts";
+import { type Look, lookInto } from "../../volumes/mounts/looks.ts";
 import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../../volumes/policy.ts";
 import { decideOpenPaths } from "./open-paths.ts";
 
@@ -76,8 +76,7 @@ export function unusedVolumes(
     const names = Object.values(unnamedAmong(specOfTask(tx, task) ?? {}, Container.Volumes));
     return names.map((storage) => ({ nodeId: task.nodeId, order: { storage, subpath: "" } }));
   });
-  const answers = looks.length > 0 ? views.read(ANSWERS)?.(looks) : undefined;
-  const unused = looks.filter((look) => answers?.get(keyOf(look))?.kind === "none");
+  const unused = looks.filter((look) => lookInto(views, look).kind === "none");
   return new Set(unused.map(({ order }) => order.storage));
 }
 

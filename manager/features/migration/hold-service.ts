@@ -48,9 +48,9 @@ export function holdService(document: unknown): ClusterAct {
     const migration: Migration = { ...earlier, swarmId, swarmDigest, stage: "held", places };
     const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
     const features = IsWhole ? context.features.map(withoutStoredSpec) : context.features;
+    context.review.intent = "import";
     const write = {
       ...context,
-      isImport: true,
       features: [...features.map(withoutHoldWarning), hold],
     };
     const asked = {

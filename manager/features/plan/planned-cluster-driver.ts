@@ -13,6 +13,7 @@ import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
 import { ClusterError, refusalOf } from "../../../shared/util/errors.ts";
 import type { LogIndex, NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
@@ -20,6 +21,7 @@ import { labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import type { LossQuestion, PlanQuestion, RouterPorts } from "../../api/ports.ts";
 import { type ApiAnswer, json } from "../../api/route.ts";
 import { Control } from "../../control/control-server.ts";
+import type { WritePorts } from "../../control/writes-server.ts";
 import { startDeciding } from "../../duties/deciding-duties.ts";
 import { createRouter } from "../../gateway/router.ts";
 import { canaryWaitMs } from "../../orchestrator/canary.ts";
@@ -80,6 +82,8 @@ export class PlannedCluster {
   readonly #life = new AbortController();
   readonly #log = new ChangeLog();
   readonly #views = new DutyViews();
+  /** By their ids, because a client may send a request again. */
+  readonly #findings = new Map<string, Finding>();
   #begun: Promise<void> | undefined;
   #finished = true;
   /** The clock stands, because a volume's first task waits for the rest of its stack. */
@@ -120,7 +124,11 @@ export class PlannedCluster {
     this.#features = features;
     this.#memory = origin.memory;
     this.#members = origin.members;
-    const find = createRouter(portsOf(origin, clock, store, consensus, features, this.#views));
+    const onFindings = (findings: readonly Finding[]): void => {
+      for (const finding of findings) this.#findings.set(finding.ID, finding);
+    };
+    const writes = { features, views: this.#views, onFindings };
+    const find = createRouter(portsOf(origin, clock, store, consensus, writes));
     this.#answer = async ({ method, url, registryAuth, body, caller }) => {
       const headers = new Map([
         ["x-registry-auth", registryAuth],
@@ -164,7 +172,12 @@ export class PlannedCluster {
           rightsOf(tx, question.caller, now),
         ),
       );
-      return json<PlanReport>({ Objects, Finished: this.#finished });
+      const Findings = [...this.#findings.values()];
+      return json<PlanReport>({
+        Objects,
+        ...(Findings.length > 0 && { Findings }),
+        Finished: this.#finished,
+      });
     }
     if (question.lists)
       this.#views.publish(VOLUME_LISTS, listsFrom(question.lists), this.#life.signal);
@@ -306,8 +319,7 @@ function portsOf(
   clock: JumpingClock,
   store: RaftStore,
   consensus: LoopbackConsensus,
-  features: readonly ManagerFeature[],
-  views: DutyViews,
+  writes: Pick<WritePorts, "features" | "views" | "onFindings">,
 ): RouterPorts {
   const now = (): Instant => clock.now();
   const unable = (what: string) => (): never => {
@@ -316,8 +328,7 @@ function portsOf(
   const control = new Control({
     ...{ store, consensus, rng: systemRng(), now },
     memory: origin.memory,
-    features,
-    views,
+    ...writes,
     leader: { call: unable("leads itself") },
     freshSecrets: () => ({ workerSecret: "", managerSecret: "", unlockKey: new Uint8Array() }),
     prepareRotation: unable("cannot rotate the root certificate"),
@@ -329,7 +340,7 @@ function portsOf(
   return {
     ...{ store, consensus, control, now, logger: silentLogger },
     memory: origin.memory,
-    features,
+    features: writes.features,
     logs: { read: unable("has no logs") },
     events: { events: unable("has no events") },
     details: () => NO_DETAILS,

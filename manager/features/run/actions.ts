@@ -86,7 +86,7 @@ function createRun(
   tx: WriteTx,
   origin: Origin & { readonly login: Uint8Array | undefined },
   request: RunRequest,
-  { now, newId, features, memory, client }: ClusterActionContext,
+  { now, newId, features, memory, client, review }: ClusterActionContext,
 ): CreatedRun {
   refuseUnfit(tx, origin);
   const data = runDataOf(tx, origin, request);
@@ -97,7 +97,10 @@ function createRun(
   checkNameIsFree(tx, Name);
   // This feature's own check refuses every run. What the stored service has already is accepted.
   const others = features.filter(({ labels }) => !labels?.includes(RUN_LABEL));
-  checkService(tx, spec, tx.get("service", origin.id), others, now);
+  const stored = tx.get("service", origin.id);
+  checkService(tx, spec, stored, others, now);
+  review.intent = "run";
+  review.ask(spec, stored);
   for (const { name } of localVolumesOf(spec, id, data.slot)) {
     const move = tx.by("volumeMove", "volume", name).find(isUnderWay);
     if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
@@ -183,7 +186,7 @@ function runWanted(
   adoptVolumes(tx, stack, deploy.found, [requireRun(tx, run.ID).service]);
   const after = { ...(before ?? newService(id, spec, login, now).service), spec };
   const files = composeFilesOf(write, deploy);
-  settleStackMounts(write, { changes: [{ before, after }], files }, true);
+  settleStackMounts(write, { changes: [{ before, after }], files });
   return run;
 }
 

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
+import { newReview } from "../../../test/lib/review.ts";
 import { updateRequest } from "../../api/requests.ts";
 import { createFile, parseFile, removeFile, updateFile } from "../../control/file-writes.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
@@ -12,7 +13,7 @@ import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { rollOut } from "./roll-out.ts";
 
 const NO_AUTH = new Uint8Array(0);
-const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS };
+const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS, review: newReview() };
 const LATER = 1_000_000;
 let store: Store;
 

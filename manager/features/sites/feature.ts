@@ -11,7 +11,7 @@ import { dropClaims, listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
 import { edgeFindings } from "./problems.ts";
 import { HTTP_ROUTES } from "./routes.ts";
-import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
+import { checkIngressMayOpen, checkUsersSecret, SITE_BYPASS } from "./rules/checks.ts";
 import { grantExceptions } from "./rules/exceptions.ts";
 import { siteRuleFindings } from "./rules/problems.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
@@ -22,6 +22,7 @@ const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 export const SITES: ManagerFeature = {
   problemChecks: [seldom(edgeFindings), seldom(siteRuleFindings)],
   labels: [...HTTP_LABELS, ...RULE_LABELS, ...EXCEPTION_LABELS],
+  rules: [SITE_BYPASS],
   check: checkSite,
   checkSecret: checkUsersSecret,
   checkCluster: checkIngressMayOpen,

@@ -16,18 +16,18 @@ import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
 import { timestamp } from "../../api/json.ts";
+import { CHECKED_VARIABLES } from "../../control/emptied-credentials.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
+import { GUARDED_TAGS } from "../../control/moved-tag.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
-import { hiddenFiles } from "../../image-volumes/questions-driver.ts";
-import { type Comparison, renewVolumes } from "../../image-volumes/renewal.ts";
+import { COMPARISONS } from "../../image-volumes/hidden-files.ts";
+import { renewVolumes } from "../../image-volumes/renewal.ts";
 import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
-import { protectSpec } from "../../protections/protect.ts";
 import { nameKey } from "../../store/schema.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { type Sharing, sharingIn } from "../../volumes/sharing.ts";
-import { EncryptionSwitch } from "../encryption/switch-driver.ts";
 import { keepVolumes, unusedVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
@@ -46,10 +46,10 @@ import {
   withLaterScaling,
 } from "./order.ts";
 import { noteOrigin } from "./origin.ts";
-import { allOrNothing, raiseDoubt, type StackWrite, specsOf } from "./outcome.ts";
+import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
+import { lastImages, withProtections } from "./protections.ts";
 import { acceptRollbacks, retried, withShortTimeKept } from "./retries.ts";
-import { guardDeployedSecret } from "./rotated-secrets.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -60,7 +60,6 @@ import {
   writeServices,
 } from "./service-writes.ts";
 import { earlierDeploys } from "./sources.ts";
-import { guardUnaskedChanges, lastImages, withProtections } from "./unasked-changes.ts";
 import { deployVariables } from "./variables/deployed.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
@@ -71,12 +70,9 @@ export function deployStack(
   document: unknown,
 ): ClusterAct<{ answer: StackResult & { IsCheck: boolean } }> {
   const deploy = parseDeploy(document);
-  const encryption = new EncryptionSwitch();
   return (tx, now, context) => {
     checkStackName(context.subject);
-    const result = allOrNothing(tx, context, deploy.isCheck, (write) =>
-      apply(write, deploy, encryption),
-    );
+    const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
     const earlier = deploy.isCheck && earlierDeploys(tx, context.subject, deploy);
     return {
       answer: { ...result, ...earlier, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
@@ -84,8 +80,11 @@ export function deployStack(
   };
 }
 
-function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch): StackResult {
-  const { tx, stack, outcome } = write;
+function apply(write: StackWrite, deploy: Deploy): StackResult {
+  const { tx, stack, outcome, review } = write;
+  review.intent = "deploy";
+  review.note(GUARDED_TAGS, deploy.guardedTags);
+  if (deploy.checksVariables) review.note(CHECKED_VARIABLES, true);
   const history = historyOfStack(tx, stack, failingIn(write));
   const variables = deployVariables(write, history, deploy);
   refuseStaleRead(tx, deploy);
@@ -96,23 +95,15 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
     isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one))) && !spares(write, later, one);
   const attempts = attemptsOf(write);
   const removed = deploy.prunes ? removeServices(write, attempts, isPruned) : [];
-  deployNetworks(write, deploy, encryption);
+  deployNetworks(write, deploy);
   const files = FILE_KINDS.flatMap((kind) =>
-    forEachObject(write, deploy, kind, (one) => {
-      const file = parseFile(one);
-      if (kind === "secret") guardDeployedSecret(write, file);
-      return ensureFile(write, kind, file);
-    }),
+    forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
   );
   const unused = unusedVolumes(tx, write.views, deploy.seen.values());
   const asked = forEachObject(write, deploy, "service", (document, name) =>
     wantedService(write, deploy, document, name, unused),
   ).flat();
-  const { changes: given, comparisons } = renewVolumes(
-    tx,
-    withProtections(write, asked, protectSpec),
-    write,
-  );
+  const { changes: given, comparisons } = renewVolumes(tx, withProtections(write, asked), write);
   const specs = [...given, ...membersOf(tx, "service", stack).filter(isUnlisted)].map(
     ({ spec }) => spec,
   );
@@ -133,9 +124,9 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
     later,
     wanted.flatMap(({ stored }) => stored ?? []),
   );
-  guardUnaskedChanges(write, wanted, deploy);
   const images = deploy.isCheck && lastImages(write, wanted);
-  guardHiddenFiles(write, deploy, comparisons);
+  // A check comes before the build, when the new images may not exist.
+  if (!deploy.isCheck && outcome.refusals.length === 0) review.note(COMPARISONS, comparisons);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
@@ -180,15 +171,6 @@ export function sharingOf(
   return sharingIn(tx, { specs, compose: sharesVolumes ? { lists, found } : undefined });
 }
 
-/** A check comes before the build, when the new images may not exist. */
-function guardHiddenFiles(write: StackWrite, deploy: Deploy, all: readonly Comparison[]): void {
-  const { tx, outcome } = write;
-  if (deploy.isCheck || outcome.refusals.some(({ IsGuarded }) => !IsGuarded)) return;
-  for (const { service: Name, text } of hiddenFiles(tx, all, { ...write, request: deploy })) {
-    raiseDoubt(write, { Kind: "service", Name, Message: text });
-  }
-}
-
 function checkUnchanged({ tx, outcome, features }: StackWrite, service: Service): void {
   const warnings = features.flatMap((feature) => feature.checkUnchanged?.(tx, service) ?? []);
   outcome.warn("service", nameOf(service), warnings);
@@ -227,7 +209,10 @@ export function wantedService(
   if (lacksObject) return [];
   const overruled = overruleSpec(features, given, stored);
   // A file that repeats what its first deploy said needs no warning each time.
-  if (overruled.spec !== given) outcome.warn("service", name, overruled.warnings);
+  if (overruled.spec !== given) {
+    const warnings = overruled.warnings.map((text) => write.review.alter({ name, text }));
+    outcome.warn("service", name, warnings);
+  }
   // Which volumes the service keeps depends on its number of replicas.
   const sharing = sharingOf(write, deploy, []);
   const scaled = withLaterScaling(write, deploy, stored, overruled.spec, sharing);

@@ -1,14 +1,13 @@
 /** Puts a whole stack's change through the check of mounts (../../volumes/mounts). */
 
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
+import { settleMounts, warningOf } from "../../control/mount-writes.ts";
 import { nameKey } from "../../store/schema.ts";
-import { writeRecords } from "../../volumes/mounts/records.ts";
 import type { Files, MountChange, MountRequest } from "../../volumes/mounts/scene.ts";
 import { baseName } from "../../volumes/mounts/twins.ts";
 import { membersOf, nameOf } from "./members.ts";
@@ -46,34 +45,17 @@ export function composeFilesOf({ tx, stack }: StackWrite, deploy: Deploy): Files
   return deploy.files && { names: deploy.files, orphans };
 }
 
-/**
- * @param isRun true if the services stay as they are, and only a run gets the spec
- * @returns the names of the services that leave data behind, unless the request asks for that
- */
-export function settleStackMounts(
-  write: StackWrite,
-  request: Omit<MountRequest, "isAccepted">,
-  isRun = false,
-): readonly string[] {
+/** Returns the names of the services that leave data behind, unless the request asks for that. */
+export function settleStackMounts(write: StackWrite, request: MountRequest): readonly string[] {
   const { tx, outcome } = write;
-  const { remarks, ...check } = judgeMounts(tx, request, write);
-  const { verdicts, records } = check;
-  for (const { service: Name, text: Message, kind } of remarks) {
-    const guarded = kind === "doubt" && { IsGuarded: true };
-    const list = kind === "warning" ? outcome.warnings : outcome.refusals;
-    list.push({ Kind: "service", Name, Message, ...guarded });
-  }
-  for (const { service, place, outcome: Outcome } of verdicts) {
+  const verdicts = settleMounts(tx, request, write);
+  for (const verdict of verdicts) {
+    const { service, place, outcome: Outcome } = verdict;
     const Storage = shownName(place.name);
+    outcome.warn("service", service, warningOf(verdict));
     outcome.mounts.push({ Service: service, Target: place.target, Storage, Outcome });
   }
-  // A run gives a new volume its home, after which nothing else would tell of the nodes' own.
-  const isOfNodes = ({ nodeIds }: MountRecord): boolean => nodeIds !== undefined;
-  if (isRun) writeRecords(tx, [], records.filter(isOfNodes));
-  else storeMounts(tx, check);
-  return verdicts.flatMap(({ service, outcome: what, remark }) =>
-    what === "leaves" && remark?.weight === "guard" ? service : [],
-  );
+  return verdicts.flatMap(({ service, remark }) => (remark?.rule === "left-data" ? service : []));
 }
 
 /** Notes the files and the image's `VOLUME` of the services with data, for the next deploy's check. */

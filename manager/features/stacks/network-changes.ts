@@ -1,7 +1,11 @@
 /** Compares a deployed network with the one that a file asks for, by what each means. */
 
 import { LABEL_PREFIX } from "../../../shared/domain/labels/service-labels.ts";
-import { ENCRYPTED_OPTION, isEncrypted } from "../../../shared/domain/network/encrypted.ts";
+import {
+  ENCRYPTED_OPTION,
+  isEncrypted,
+  optsOutOfEncryption,
+} from "../../../shared/domain/network/encrypted.ts";
 import { MTU_OPTION } from "../../../shared/domain/network/mtu-option.ts";
 import { isNodeLocal } from "../../../shared/domain/network/node-local.ts";
 import { SWARM_SUBNETS_LABEL } from "../../../shared/domain/network/swarm-subnets.ts";
@@ -13,8 +17,10 @@ import {
   type NetworkSpec,
 } from "../../../shared/domain/spec.ts";
 import { differences } from "../../../shared/domain/specs/same-spec.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { formatCidr, parseCidr } from "../../../shared/util/ip.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import type { ChangeRule, Fact } from "../../judge/change.ts";
 
 /** A field that the engines' networks are made with, and that so can't change under a container. */
 export interface FixedChange {
@@ -24,6 +30,37 @@ export interface FixedChange {
 }
 
 const NONE = "none";
+
+export const REDEPLOYED_NETWORKS: Fact<{
+  readonly stack: string;
+  readonly stored: Network;
+  readonly wanted: NetworkSpec;
+}> = { name: "redeployed networks" };
+
+export const FIXED_NETWORK: ChangeRule = {
+  id: "fixed-network",
+  verdict: "refuses",
+  protects: "the containers on a network",
+  finds: "give a deployed network another driver, subnet or MTU, or end its encryption",
+  instead: "give the network another name in the file",
+  check: ({ facts }) =>
+    facts(REDEPLOYED_NETWORKS).flatMap(({ stack, stored, wanted }) => {
+      const changes = fixedChanges(stored, wanted).map(
+        (one) => `${one.field} from ${one.stored} to ${one.wanted}`,
+      );
+      if (isEncrypted(stored.spec) && optsOutOfEncryption(wanted))
+        changes.push("encrypted to false");
+      if (changes.length === 0) return [];
+      const rename =
+        "give the network another name in the file, which moves its services to a new one";
+      return {
+        kind: "network",
+        name: stored.spec.Name ?? "",
+        text: `a deployed network can't change ${changes.join(", or ")}`,
+        ahead: `Undo that in the file, or ${rename}, or run \`${sh`skep stack rm ${stack}`}\` and deploy again`,
+      };
+    }),
+};
 
 function fixedFields({ id }: Network, spec: NetworkSpec): Readonly<Record<string, unknown>> {
   const { Driver, Internal = false, EnableIPv6 = false, Ingress = false, Options = {} } = spec;

@@ -9,7 +9,6 @@ import { isNodeLocal, nodeLocalId } from "../../../shared/domain/network/node-lo
 import type { Network } from "../../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../../shared/domain/spec.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../../shared/domain/tasks/task-networks.ts";
-import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
 import { isNodeLocalSpec, networkWarnings, parseNetworkSpec } from "../../control/network-rules.ts";
@@ -17,17 +16,13 @@ import { createNetwork } from "../../control/network-writes.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { NO_VIEWS } from "../../topics/duty-views.ts";
-import type { EncryptionSwitch } from "../encryption/switch-driver.ts";
+import { encrypt } from "../encryption/switch-driver.ts";
 import { nameOf, ownObject } from "./members.ts";
-import { fixedChanges, withChangeableFields } from "./network-changes.ts";
+import { fixedChanges, REDEPLOYED_NETWORKS, withChangeableFields } from "./network-changes.ts";
 import type { StackWrite } from "./outcome.ts";
 import { type Deploy, forEachObject } from "./parse-deploy.ts";
 
-export function deployNetworks(
-  write: StackWrite,
-  deploy: Deploy,
-  encryption: EncryptionSwitch,
-): void {
+export function deployNetworks(write: StackWrite, deploy: Deploy): void {
   const { tx, stack, outcome } = write;
   const toEncrypt = forEachObject(write, deploy, "network", (document, name) => {
     const spec = parseNetworkSpec(document);
@@ -39,7 +34,7 @@ export function deployNetworks(
   const [first] = toEncrypt;
   if (first === undefined) return;
   const views = deploy.isCheck || outcome.refusals.length > 0 ? NO_VIEWS : write.views;
-  outcome.attempt("network", nameOf(first), () => encryption.encrypt(tx, views, toEncrypt));
+  outcome.attempt("network", nameOf(first), () => encrypt(tx, views, toEncrypt));
 }
 
 /** For a rollback or a run, which leave a network that exists as it is. */
@@ -74,7 +69,7 @@ function changeNetwork(
   wanted: NetworkSpec,
 ): readonly Network[] {
   const { tx, outcome } = write;
-  refuseFixedChanges(write, stored, wanted);
+  write.review.note(REDEPLOYED_NETWORKS, { stack: write.stack, stored, wanted });
   warnIfStaysEncrypted(write, stored, wanted);
   const spec = withChangeableFields(stored.spec, wanted);
   if (stored.spec.Attachable && !spec.Attachable) refuseWhileAttached(tx, stored);
@@ -93,19 +88,6 @@ function changeNetwork(
 
 function withDefault(tx: ReadTx, spec: NetworkSpec): NetworkSpec {
   return withDefaultEncryption(spec, onlyCluster(tx).spec);
-}
-
-function refuseFixedChanges({ stack }: StackWrite, stored: Network, spec: NetworkSpec): void {
-  const changes = fixedChanges(stored, spec).map(
-    ({ field, stored: is, wanted }) => `${field} from ${is} to ${wanted}`,
-  );
-  if (isEncrypted(stored.spec) && optsOutOfEncryption(spec)) changes.push("encrypted to false");
-  if (changes.length === 0) return;
-  const fact = `a deployed network can't change ${changes.join(", or ")}`;
-  const rename = "give the network another name in the file, which moves its services to a new one";
-  const remove = sh`skep stack rm ${stack}`;
-  const next = `Undo that in the file, or ${rename}, or run \`${remove}\` and deploy again`;
-  refuse("", `${fact}. ${next}`, "FAILED_PRECONDITION");
 }
 
 function warnIfStaysEncrypted(

@@ -39,7 +39,7 @@ describe("a deploy that began earlier", () => {
     const body = { Spec: { Services: [web(1)] }, Began: await shop.ok("GET", START_PATH) };
     await shop.up([web(2)]);
     const { json } = await shop.ask("POST", "/skep/v1/stacks/shop/deploy", body);
-    expect(json.reason).toEqual({ kind: "overtaken" });
+    expect(json.reason).toMatchObject({ kind: "overtaken" });
   });
 
   test("succeeds if it arrives first, and so does the later one", async () => {

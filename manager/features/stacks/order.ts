@@ -3,12 +3,7 @@
  * A command leaves a record only with its write, so one that is killed blocks nobody.
  */
 
-import type {
-  CommandStart,
-  ProjectSource,
-  StackRemark,
-  StackResult,
-} from "../../../shared/domain/api/stack.ts";
+import type { CommandStart, ProjectSource, StackResult } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { writtenReplicas } from "../../../shared/domain/specs/replica-range.ts";
@@ -16,10 +11,12 @@ import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { type Storage, writtenBy } from "../../../shared/domain/volumes/storage.ts";
+import type { Harm } from "../../../shared/node/judge.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { clientName } from "../../control/service-writes.ts";
+import type { ChangeRule, Fact } from "../../judge/change.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -40,6 +37,19 @@ export const CHANGE = "change";
 export const STOP = "stop";
 export const PAUSE = "pause";
 export const SCALE = "scale";
+
+/** A deploy notes these between its steps, because its own later writes would look like more. */
+const CONFLICTS: Fact<Harm> = { name: "conflicts with later commands" };
+
+export const OVERTAKEN: ChangeRule = {
+  id: "overtaken",
+  verdict: "refuses",
+  protects: "a colleague's change",
+  finds: "undo a deploy, an update, a stop, a pause or a scaling that began after this deploy",
+  instead: "deploy again, to overrule it",
+  reason: "overtaken",
+  check: ({ facts }) => facts(CONFLICTS),
+};
 
 /** What a deploy would end, although it changes nothing else about the service. */
 const HALTS = [
@@ -163,7 +173,7 @@ export function spares(
  * @param isListed false for a service that only follows the deploy's secrets and configs
  */
 export function refuseOvertaken(
-  { tx, stack, outcome }: StackWrite,
+  { tx, stack, outcome, review }: StackWrite,
   later: readonly StackCommand[],
   isListed: (service: string) => boolean,
 ): void {
@@ -177,21 +187,23 @@ export function refuseOvertaken(
     if (service && runsAsIn(version, service.spec)) continue;
     const which = asker.version > 0 ? ` (version ${asker.version})` : "";
     const what = asker.objects.includes(keyOf(Kind, Name)) ? "something else" : "its removal";
-    outcome.refusals.push({ Kind, Name, ...overtakenBy(asker, `asked for ${what}${which}`) });
+    review.note(CONFLICTS, {
+      kind: Kind,
+      ...overtakenBy(asker, Name, `asked for ${what}${which}`),
+    });
   }
 }
 
 /** Refuses to start a service that a later command has stopped, or to end its pause of an update. */
 export function refuseHalted(
-  { outcome }: StackWrite,
+  { review }: StackWrite,
   later: readonly StackCommand[],
   services: readonly Service[],
 ): void {
   for (const { kind, lasts, deed } of HALTS) {
     for (const Name of services.filter(lasts).map(nameOf)) {
       const asker = askerOf(later, kind, Name);
-      if (asker === undefined || outcome.isRefused("service", Name)) continue;
-      outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(asker, deed) });
+      if (asker !== undefined) review.note(CONFLICTS, overtakenBy(asker, Name, deed));
     }
   }
 }
@@ -218,12 +230,12 @@ export function withLaterScaling(
     allowsSeveralWriters(spec) && (isRemote(storage) || sharesHome(sharing(scaled, stored)));
   if (asked <= 1 && kept > 1 && !newlyCommon(stored, spec).every(isShared)) {
     const deed = `scaled it to ${kept} replicas, which would all write its new mount`;
-    write.outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(scaler, deed) });
+    write.review.note(CONFLICTS, overtakenBy(scaler, Name, deed));
     return spec;
   }
-  write.outcome.warn("service", Name, [
-    `${describe(scaler)} has scaled it, so it keeps ${kept} ${kept === 1 ? "replica" : "replicas"}. To scale it to ${asked}, deploy again`,
-  ]);
+  const text = `${describe(scaler)} has scaled it, so it keeps ${kept} ${kept === 1 ? "replica" : "replicas"}`;
+  const ahead = `To scale it to ${asked}, deploy again`;
+  write.outcome.warn("service", Name, [write.review.alter({ name: Name, text, ahead })]);
   return scaled;
 }
 
@@ -239,9 +251,10 @@ function newlyCommon({ id, spec: before }: Service, spec: ServiceSpec): readonly
   return commonIn(spec).filter(({ target }) => !known.includes(target));
 }
 
-function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
-  const Message = `${describe(command)} has ${deed}. To overrule it, deploy again`;
-  return { Message, Reason: { kind: "overtaken" } };
+/** One conflict of a service says it all, so they have one id. */
+function overtakenBy(command: StackCommand, name: string, deed: string): Harm {
+  const text = `${describe(command)} has ${deed}`;
+  return { name, text, essence: "", ahead: "To overrule it, deploy again" };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Collects what a deploy or a rollback does to each object, and what it refuses. */
 
+import { blocks, findingText } from "../../../shared/domain/api/findings.ts";
 import type {
   MountReport,
   StackChange,
@@ -8,9 +9,12 @@ import type {
   StackResult,
 } from "../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
 import { renderServiceSpec } from "../../gateway/render-service.ts";
+import { reasonOf } from "../../judge/refusal.ts";
+import type { Review } from "../../judge/review.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -46,11 +50,8 @@ class Outcome {
     return this.changes.some(({ Action }) => Action !== "none");
   }
 
-  /** A doubt does not count: the checks must go on, because the client accepts all doubts at once. */
   isRefused(kind: StackObjectKind, name: string): boolean {
-    return this.refusals.some(
-      ({ Kind, Name, IsGuarded }) => !IsGuarded && Kind === kind && nameKey(Name) === nameKey(name),
-    );
+    return this.refusals.some(({ Kind, Name }) => Kind === kind && nameKey(Name) === nameKey(name));
   }
 
   note(Action: StackChange["Action"], Kind: StackObjectKind, Name: string, ID: string): void {
@@ -72,12 +73,6 @@ class Outcome {
   }
 }
 
-/** Refuses the write because of a doubt, or warns if the client has accepted the harm. */
-export function raiseDoubt({ outcome, guard }: StackWrite, doubt: StackRemark): void {
-  if (guard === "accept") outcome.warnings.push(doubt);
-  else outcome.refusals.push({ ...doubt, IsGuarded: true });
-}
-
 /** Returns the specs of these services by their ids, as a client would read them. */
 export function specsOf(
   tx: ReadTx,
@@ -88,7 +83,7 @@ export function specsOf(
 }
 
 /**
- * Runs the steps, and undoes them if they have refused anything.
+ * Runs the steps, and undoes them if they or the rules have refused anything.
  * @param isCheck true to undo them in any case
  */
 export function allOrNothing<Result extends StackResult>(
@@ -97,8 +92,37 @@ export function allOrNothing<Result extends StackResult>(
   isCheck: boolean,
   steps: (write: StackWrite) => Result,
 ): Result {
-  return tx.rehearse(
-    () => steps({ ...context, tx, stack: context.subject, outcome: new Outcome() }),
-    ({ Refusals }) => !isCheck && Refusals.length === 0,
-  );
+  const { review, subject: stack } = context;
+  review.isCheck = isCheck;
+  const run = (): Result => {
+    const result = steps({ ...context, tx, stack, outcome: new Outcome() });
+    return withFindings(result, review.judge(tx), review);
+  };
+  return tx.rehearse(run, ({ Refusals }) => !isCheck && Refusals.length === 0);
+}
+
+function withFindings<Result extends StackResult>(
+  result: Result,
+  findings: readonly Finding[],
+  review: Review,
+): Result {
+  if (findings.length === 0) return result;
+  // No rule finds another kind of subject in the change of a stack.
+  const about = ({ Kind, Name }: Finding) => ({ Kind: Kind as StackRemark["Kind"], Name });
+  const warnings = findings
+    .filter(({ IsAccepted }) => IsAccepted)
+    .map((one) => ({ ...about(one), Message: review.warningOf(one) }));
+  const refusals = findings.filter(blocks).map((one) => ({
+    ...about(one),
+    Message: findingText(one, review.yes.client),
+    ...(one.Verdict === "asks"
+      ? { IsGuarded: true }
+      : { Reason: reasonOf(one, review.ruleOf(one)) }),
+  }));
+  return {
+    ...result,
+    Findings: findings,
+    Warnings: [...result.Warnings, ...warnings],
+    Refusals: [...result.Refusals, ...refusals],
+  };
 }

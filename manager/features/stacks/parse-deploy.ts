@@ -65,6 +65,7 @@ const DEPLOY = object({
   Orphans: list(string),
   RegistryAuth: map(string),
   Check: boolean,
+  ChecksVariables: boolean,
   IsPart: boolean,
   RerunJobs: boolean,
   EndSteps: boolean,
@@ -95,6 +96,7 @@ export interface Deploy {
   /** Names of services. */
   readonly untimed: ReadonlySet<string>;
   readonly isCheck: boolean;
+  readonly checksVariables: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
   readonly endsSteps: boolean;
@@ -154,6 +156,7 @@ export function parseDeploy(document: unknown): Deploy {
     guardedTags: new Set(given.GuardedTags),
     untimed: new Set(given.Untimed),
     isCheck: Check,
+    checksVariables: given.ChecksVariables === true,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,
     endsSteps: given.EndSteps === true,

@@ -39,7 +39,6 @@ import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
-import { protectRollback } from "../../protections/protect.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
@@ -54,9 +53,10 @@ import { changesOf, settleStackMounts } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { noteCommand } from "./order.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
+import { withProtections } from "./protections.ts";
 import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
-import { guardRevivedSecret, withRotations } from "./rotated-secrets.ts";
+import { withRotations } from "./rotated-secrets.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -65,7 +65,6 @@ import {
   type WantedService,
   writeServices,
 } from "./service-writes.ts";
-import { withProtections } from "./unasked-changes.ts";
 import { checkUndo } from "./undo.ts";
 import { restoreVariables } from "./variables/restore.ts";
 import { finishWrite } from "./version-writes.ts";
@@ -105,7 +104,8 @@ function check(write: StackWrite, given: Arguments): StackRollback {
 
 function apply(write: StackWrite, given: Arguments): StackRollback {
   const { To, Basis, EndSteps = false, Undoes } = given;
-  const { tx, stack, outcome } = write;
+  const { tx, stack, outcome, review } = write;
+  review.intent = "rollback";
   const history = historyOfStack(tx, stack, failingIn(write));
   if (Basis !== undefined && Basis !== basisOf(tx, stack, history)) {
     const message = `${stack} has changed since this rollback was checked`;
@@ -137,7 +137,7 @@ function apply(write: StackWrite, given: Arguments): StackRollback {
         outcome.attempt("service", nameOf(one), () => wantedService(write, target, one)) ?? [],
     )
     .map((one) => ({ ...one, spec: sharing(one.spec, one.stored) }));
-  const wanted = withProtections(write, earlier, protectRollback);
+  const wanted = withProtections(write, earlier);
   for (const { stored } of wanted.filter(isUnchanged)) {
     if (stored !== undefined) outcome.note("none", "service", nameOf(stored), stored.id);
   }
@@ -201,10 +201,7 @@ function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFil
     versions.some(({ services }) => services.some(({ spec }) => usersSecretOf(tx, spec) === name));
   const then = tx.get("secret", file.id as FileId);
   const hasExpired = then !== undefined && isOutdatedCertificate(tx, then, write.now);
-  if (!isUsers && !hasExpired) {
-    guardRevivedSecret(write, file);
-    return reviveFile(write, file);
-  }
+  if (!isUsers && !hasExpired) return reviveFile(write, file);
   const why = isUsers ? "has a site's users" : "had a certificate that has expired since";
   write.outcome.warn(kind, name, [`the secret ${name} ${why}, so it keeps its newest data`]);
   return reviveFile(write, { ...file, id: newest.id });

@@ -59,7 +59,10 @@ test.each([undefined, 1])(
     await shop.set("secret", "key");
     const before = shop.index();
     const { json } = await shop.ask("POST", "/skep/v1/stacks/shop/rollback?guard=refuse", { To });
-    expect(json.reason).toEqual({ kind: "guarded", doubts: [expect.stringContaining(DOUBT)] });
+    expect(json.reason).toMatchObject({
+      kind: "guarded",
+      doubts: [expect.stringContaining(DOUBT)],
+    });
     expect(shop.index()).toBe(before);
     const back = await shop.ok("POST", "/skep/v1/stacks/shop/rollback?guard=accept", { To });
     expect(back.Warnings).toMatchObject([{ Message: expect.stringContaining(DOUBT) }]);
@@ -172,7 +175,7 @@ describe("a service's rollback", () => {
   test("asks before it brings back rotated data, through any client", async () => {
     const shop = await shopWithKey();
     await shop.rotate();
-    await expect(shop.goBack()).rejects.toThrow("`skep service rollback --yes shop_web`");
+    await expect(shop.goBack()).rejects.toThrow("skep with --accept rotated-secret");
     await expect(shop.goBack("&guard=refuse")).rejects.toThrow(DOUBT);
     const toFirst = shop.ok("POST", "/skep/v1/services/shop_web/rollback?guard=refuse", { To: 1 });
     await expect(toFirst).rejects.toThrow(DOUBT);

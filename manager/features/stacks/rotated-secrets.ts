@@ -1,34 +1,11 @@
-/** Applies the rule of ../../protections/rotated-secrets.ts to a stack's own secrets. */
+/** Keeps the new data of `skep secret set` through the undo of a failed deploy. */
 
 import type { StackFile, StackService, StackVersion } from "../../../shared/domain/objects.ts";
 import { withFileIds } from "../../../shared/domain/specs/spec-parts.ts";
-import { sh } from "../../../shared/util/command-line.ts";
 import type { SecretId } from "../../../shared/util/ids.ts";
-import type { FileSpec } from "../../control/file-writes.ts";
-import {
-  deployedSecretDoubts,
-  revivedSecrets,
-  rollbackDoubt,
-  rotationAfter,
-} from "../../protections/rotated-secrets.ts";
+import { revivedSecrets, rotationAfter } from "../../protections/rotated-secrets.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { nameOf } from "./members.ts";
-import { raiseDoubt, type StackWrite } from "./outcome.ts";
-
-/** Call it before the deploy writes the secret. */
-export function guardDeployedSecret(write: StackWrite, file: FileSpec): void {
-  for (const Message of deployedSecretDoubts(write.tx, file, write.guard))
-    raiseDoubt(write, { Kind: "secret", Name: file.spec.Name ?? "", Message });
-}
-
-/** Call it before the rollback makes this version of the secret the newest version again. */
-export function guardRevivedSecret(write: StackWrite, { id, name }: StackFile): void {
-  const { tx, stack, guard } = write;
-  const secret = tx.get("secret", id as SecretId);
-  if (secret === undefined || rotationAfter(tx, secret) === undefined) return;
-  const Message = rollbackDoubt(stack, secret, guard, sh`skep stack rollback --yes ${stack}`);
-  raiseDoubt(write, { Kind: "secret", Name: name, Message });
-}
 
 /** A failed deploy takes back only its own changes, so the rotations before it stay. */
 export function withRotations(tx: ReadTx, version: StackVersion): StackVersion {

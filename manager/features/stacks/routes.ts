@@ -1,6 +1,6 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 
-import { guardRefusal } from "../../../shared/domain/api/guard.ts";
+import { questionError } from "../../../shared/domain/api/findings.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
@@ -49,12 +49,15 @@ export function actingOnStack(action: string): Handler<JsonAnswer<StackResult> |
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck)
       return json<StackResult>(audited(ports, asked, result));
-    const refusals = result.Refusals.filter(({ IsGuarded }) => !IsGuarded);
-    const doubts = result.Refusals.map((one) => one.Message);
-    if (refusals.length === 0) throw guardRefusal(doubts, "INVALID_ARGUMENT");
+    const { Refusals: refusals, Findings: findings = [] } = result;
+    const doubts = refusals.map((one) => one.Message);
+    if (refusals.every(({ IsGuarded }) => IsGuarded))
+      throw questionError(doubts, findings, "INVALID_ARGUMENT");
     const message = refusalText(subject, refusals);
-    const reason = refusals.find(({ Reason }) => Reason?.kind === "overtaken")?.Reason;
-    if (!result.Refusals.some(isDenial)) return refuse("", message, "INVALID_ARGUMENT", reason);
+    const isOvertaken = refusals.some(({ Reason }) => Reason?.kind === "overtaken");
+    const kind = isOvertaken ? "overtaken" : "refused";
+    const reason = isOvertaken || findings.length > 0 ? ({ kind, findings } as const) : undefined;
+    if (!refusals.some(isDenial)) return refuse("", message, "INVALID_ARGUMENT", reason);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
     audited(ports, asked, result);
     return json<Denial["value"], typeof FORBIDDEN>({ message }, FORBIDDEN);

@@ -189,14 +189,15 @@ describe("a running credential", () => {
     expect(await dockerUpdate(before, after)).toBe("");
   });
 
-  test("can't be emptied by a plain client's deploy of the stack", async () => {
+  test("can't be emptied by a deploy of the stack, unless its client has checked the variables", async () => {
     const shop = await shopForTest();
     await shop.deploy({ Services: [env("TOKEN=s3cret")] });
     const body = { Spec: { Services: [env("TOKEN=")] } };
     const path = "/skep/v1/stacks/shop/deploy";
     expect((await shop.ask("POST", path, body)).text).toContain("would lose its password");
     expect(shop.envOf("shop_db")).toEqual(["TOKEN=s3cret"]);
-    await shop.ok("POST", `${path}?guard=refuse`, body);
+    expect((await shop.ask("POST", `${path}?guard=refuse`, body)).text).toContain("would lose");
+    await shop.ok("POST", `${path}?guard=refuse`, { ...body, ChecksVariables: true });
     expect(shop.envOf("shop_db")).toEqual(["TOKEN="]);
   });
 });

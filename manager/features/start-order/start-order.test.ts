@@ -6,6 +6,7 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
 import { node, service, task } from "../../../test/lib/objects.ts";
+import { newReview } from "../../../test/lib/review.ts";
 import { updateRequest } from "../../api/requests.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
 import { FEATURES } from "../../process/features.ts";
@@ -14,7 +15,7 @@ import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { releaseWaitingServices } from "./start-order-loop.ts";
 
 const NO_AUTH = new Uint8Array();
-const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS };
+const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS, review: newReview() };
 const specAfter = (Name: string, waits: string, Labels = {}): ServiceSpec => ({
   Name,
   Labels: { "skep.after": waits, ...Labels },

@@ -38,7 +38,6 @@ import { endedRun } from "../cron/schedule.ts";
 import { membersOf, nameOf, stackOf } from "../stacks/members.ts";
 import { type Kept, settleVolumes } from "./anonymous-volumes.ts";
 import { hasCompleted, isAwaited, startInOrder } from "./start.ts";
-import { Survey } from "./survey-driver.ts";
 
 const MAX_SERVICES = 1_000;
 const NAMES = list(string);
@@ -71,7 +70,6 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
     if (Services.length === 0 || Services.length > MAX_SERVICES)
       refuse("Services", `expected the names or ids of 1 to ${MAX_SERVICES} services`);
     const verb = (route === "stop" && request.Before) || route;
-    const survey = new Survey();
     return (tx, _now, context) => {
       const idsOf = (names: readonly string[]): Set<ServiceId> =>
         new Set(names.map((name) => lookUp(tx, "service", name).id));
@@ -80,7 +78,7 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
         const obstacle = obstacleOf(service);
         if (obstacle) refuse("", `${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
       }
-      const keeping = { ...context, verb, survey, isStrict, isCheck };
+      const keeping = { ...context, verb, isStrict, isCheck };
       const kept = settleVolumes(tx, keepersOf(tx, asked, route, request), keeping);
       // The removal ends the services that `skep down` can't stop.
       const services = isCheck ? [] : read(tx, asked).filter((one) => !obstacleOf(one));
@@ -93,7 +91,7 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
       const answer: StopResult = {
         Services: rows,
         Notes: kept.notes,
-        Warnings: kept.warnings,
+        Warnings: [],
       };
       return { answer };
     };
@@ -176,12 +174,12 @@ export const restartServices: ClusterAction = action("restart", (tx, services, c
 /** Replaces all tasks by the service's update rules, for `skep service restart` and the page. */
 export const restartService: ServiceAction = (document) => {
   conform(document, object({}), "");
-  const keeping = { verb: "restart", survey: new Survey(), isStrict: false } as const;
+  const keeping = { verb: "restart", isStrict: false } as const;
   return (tx, service, context) => {
-    const { notes, warnings } = settleVolumes(tx, [service], { ...context, ...keeping });
+    const { notes } = settleVolumes(tx, [service], { ...context, ...keeping });
     const kept = tx.get("service", service.id) ?? service;
     writeSpec(tx, restartedService(kept, context.now, "restart"), context.client);
-    return [...notes, ...warnings];
+    return notes;
   };
 };
 

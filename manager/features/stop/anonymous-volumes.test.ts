@@ -85,7 +85,7 @@ test.for(["stop", "restart", "services/shop_db/restart"])(
   async (path) => {
     const { shop, post, db } = await shopWith("running", "running");
     const [before, byId] = [shop.index(), { Services: [db().id], Again: [] }];
-    await expect(post(path, byId)).rejects.toThrow(/shop_db loses.*guard=accept/);
+    await expect(post(path, byId)).rejects.toThrow(/shop_db loses.*accept=anonymous-volumes/);
     await expect(post(`${path}?guard=refuse`)).rejects.toThrow("--discard-anon-volumes shop_db");
     expect(shop.index()).toBe(before);
     const { Warnings } = await post(`${path}?guard=accept&warnings=1`);

@@ -1,6 +1,5 @@
 /** Gathers the facts for `decideKeeping`, and carries out its verdicts. */
 
-import { doubtFor, passGuard } from "../../../shared/domain/api/guard.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
@@ -13,7 +12,6 @@ import {
   keptTexts,
   type Verb,
 } from "../../../shared/features/stop/keeping.ts";
-import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ActionContext } from "../../api/action.ts";
 import { participation } from "../../orchestrator/global.ts";
@@ -21,12 +19,12 @@ import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun } from "../../volumes/home.ts";
 import { isUpdating, keepContainerVolumes } from "../image-volumes/keep.ts";
+import { LOSSES } from "./rules.ts";
 import { isDone, revivedTasksOf, slotsOf } from "./start.ts";
-import type { Holder, Question, Survey } from "./survey-driver.ts";
+import { type Holder, type Question, survey } from "./survey-driver.ts";
 
-export interface Keeping extends Pick<ActionContext, "views" | "guard"> {
+export interface Keeping extends Pick<ActionContext, "views" | "review"> {
   readonly verb: Verb;
-  readonly survey: Survey;
   /** See `StopRequest.Strict`. */
   readonly isStrict: boolean;
   /** Refuses as usual, but keeps nothing. */
@@ -37,17 +35,17 @@ export interface Kept {
   /** The services whose next start must ask their nodes. */
   readonly unchecked: readonly ServiceId[];
   readonly notes: readonly string[];
-  readonly warnings: readonly string[];
 }
 
 /** Replaces no task, but may give the services new versions. So read them again afterwards. */
 export function settleVolumes(tx: WriteTx, services: readonly Service[], keeping: Keeping): Kept {
-  const { verb, survey, views, guard, isCheck } = keeping;
+  const { verb, views, review, isCheck } = keeping;
   const questions = services.flatMap((service) => questionFor(tx, service, verb) ?? []);
   const unchecked: ServiceId[] = [];
   const notes: string[] = [];
-  const doubts: string[] = [];
-  for (const { service, witness, answer } of survey.answers(tx, views, questions)) {
+  for (const question of questions) {
+    const [{ service, witness }, answer] = [question, survey(tx, views, question)];
+    if (answer === undefined) continue;
     const verdict = decideKeeping({
       verb,
       spec: service.spec,
@@ -56,16 +54,19 @@ export function settleVolumes(tx: WriteTx, services: readonly Service[], keeping
       isStrict: keeping.isStrict && !isOnlyGuarded(tx, service, witness.task, verb),
       answer,
     });
-    if (verdict.kind === "refuse")
-      refuse("", verdict.text, answer.kind === "silent" ? "UNAVAILABLE" : "FAILED_PRECONDITION");
-    if (verdict.kind === "guard") doubts.push(doubtFor(guard, verdict.text, verdict.ahead));
+    if (verdict.kind === "guard" || verdict.kind === "refuse")
+      review.note(LOSSES, {
+        ...verdict,
+        name: service.spec.Name ?? "",
+        isSilent: answer.kind === "silent",
+      });
     if (verdict.kind === "later") unchecked.push(service.id);
     if (verdict.kind === "keep" && !isCheck) {
       keepContainerVolumes(tx, service, { TaskID: witness.task.id, Volumes: verdict.volumes });
       notes.push(...keptTexts(service.spec, verdict.volumes));
     }
   }
-  return { unchecked, notes, warnings: passGuard(doubts, guard) };
+  return { unchecked, notes };
 }
 
 /** A yes is enough for a start beside running replicas, and for any command after an exit with 0. */

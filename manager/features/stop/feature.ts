@@ -1,4 +1,5 @@
 /** Stops services without changing their specs, and starts and restarts them in their order. */
+
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
@@ -11,9 +12,11 @@ import {
   staysStopped,
   stopServices,
 } from "./actions.ts";
+import { STOP_RULES } from "./rules.ts";
 import { startDeployed } from "./start.ts";
 
 export const STOP: ManagerFeature = {
+  rules: STOP_RULES,
   admit: staysStopped,
   startDeployed,
   actingDuty: ({ views }, signal) => views.publish(RESTORE_STOPS, new Map(), signal),

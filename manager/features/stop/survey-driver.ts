@@ -8,10 +8,9 @@ import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { VolumesByPath } from "../../../shared/domain/volumes/image-volumes.ts";
 import { type NodeAnswer, unkeptAmong } from "../../../shared/features/stop/keeping.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { AskFirst } from "../../api/action.ts";
 import { CONTAINERS, type Containers } from "../../image-volumes/containers-driver.ts";
+import { answerTo } from "../../judge/inquiry.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
@@ -38,38 +37,26 @@ interface Asking {
   readonly signal: AbortSignal;
 }
 
-type Answered = Pick<Question, "witness"> & { readonly answer: NodeAnswer };
-
 /** The volumes of more replicas count as data, unseen. */
 const MAX_REPLICAS = 32;
 
-export class Survey {
-  readonly #answers = new Map<ServiceId, Answered>();
+/** Returns undefined in a plan, which has no containers. */
+export function survey(tx: ReadTx, views: ViewReader, question: Question): NodeAnswer | undefined {
+  const containers = views.read(CONTAINERS);
+  if (containers === undefined) return undefined;
+  const { service, witness } = question;
+  const managers = tx.by("node", "role", "manager").filter((node) => !isUnreachable(node));
+  const why = `${hostnameOf(witness.node)}: it does not answer`;
+  return answerTo(views, {
+    kind: "anonymous volumes",
+    key: witness.task.id,
+    ask: (signal) => ask({ containers, views, managers, signal }, question),
+    silence: { kind: "silent", why, imagePaths: notedPathsOf(service) },
+  });
+}
 
-  /** Throws `AskFirst` while an answer is missing. A plan has no containers, and gets no answers. */
-  answers(
-    tx: ReadTx,
-    views: ViewReader,
-    questions: readonly Question[],
-  ): readonly (Question & Answered)[] {
-    const containers = views.read(CONTAINERS);
-    if (containers === undefined) return [];
-    const answered = questions.flatMap((question) => {
-      const known = this.#answers.get(question.service.id);
-      return known === undefined ? [] : { ...question, ...known };
-    });
-    if (answered.length === questions.length) return answered;
-    const open = questions.filter(({ service }) => !this.#answers.has(service.id));
-    const managers = tx.by("node", "role", "manager").filter((node) => !isUnreachable(node));
-    throw new AskFirst((signal) =>
-      Promise.all(
-        open.map(async (question) => {
-          const answer = await ask({ containers, views, managers, signal }, question);
-          this.#answers.set(question.service.id, { witness: question.witness, answer });
-        }),
-      ),
-    );
-  }
+function notedPathsOf({ spec, imageVolumes }: Service): readonly string[] | undefined {
+  return imageVolumes?.find(({ image }) => image === imageOf(spec))?.paths;
 }
 
 async function ask(asking: Asking, question: Question): Promise<NodeAnswer> {
@@ -98,10 +85,10 @@ async function unkeptOf(
 /** Returns undefined if no deploy has noted the image's paths, and no manager shows the image. */
 async function imagePathsOf(
   { containers, managers, signal }: Asking,
-  { spec, imageVolumes }: Service,
+  service: Service,
 ): Promise<readonly string[] | undefined> {
-  const noted = imageVolumes?.find(({ image }) => image === imageOf(spec));
-  if (noted !== undefined) return noted.paths;
+  const [{ spec }, noted] = [service, notedPathsOf(service)];
+  if (noted !== undefined) return noted;
   // The engine knows no digest of an image that no registry has.
   for (const name of new Set([imageOf(spec), imageOf(spec).replace(/@.*/, "")])) {
     const asked = managers.map(({ id }) => containers.pathsOf(name, id, signal));

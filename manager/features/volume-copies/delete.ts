@@ -18,6 +18,7 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ErrorReason } from "../../../shared/util/error-reason.ts";
 import type { AnsweringAction, ClusterActionContext } from "../../api/action.ts";
+import type { Review } from "../../judge/review.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { awaitsSetAside, copiesOf, newCopy, shortCopyId } from "../../volumes/copies.ts";
@@ -25,7 +26,7 @@ import { isAt, isReachable } from "../../volumes/home.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
-import { OnlyCopies } from "./only-copies-driver.ts";
+import { DOOMED_COPIES, ONLY_COPY } from "./only-copies.ts";
 import { placesOf } from "./report.ts";
 import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from "./request.ts";
 
@@ -66,8 +67,10 @@ function requireUnused(view: VolumeView, copy: VolumeCopy): void {
   requireNoTask(view, copy);
 }
 
-function doom(tx: WriteTx, copies: readonly VolumeCopy[]): DeletionReport {
+function doom(tx: WriteTx, copies: readonly VolumeCopy[], review: Review): DeletionReport {
   for (const copy of copies) {
+    // With a yes, nobody waits for a look into the copy.
+    if (!review.accepts(ONLY_COPY.id)) review.note(DOOMED_COPIES, copy);
     if (tx.get("volumeCopy", copy.id) === undefined)
       blocked(`the old copy of ${copy.volume} on ${copy.hostname} can't be deleted yet`);
     tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });
@@ -82,7 +85,6 @@ function doom(tx: WriteTx, copies: readonly VolumeCopy[]): DeletionReport {
 }
 
 export const discardOldCopies: AnsweringAction<DeletionReport> = () => {
-  const onlyCopies = new OnlyCopies();
   return (tx, _now, context) => {
     const { subject } = context;
     const view = VolumeView.of(tx);
@@ -92,29 +94,25 @@ export const discardOldCopies: AnsweringAction<DeletionReport> = () => {
       refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
     }
     for (const copy of old) requireUnused(view, copy);
-    onlyCopies.guard(view, old, context);
-    return { answer: doom(tx, old) };
+    return { answer: doom(tx, old, context.review) };
   };
 };
 
 export const discardCopies: AnsweringAction<DeletionReport> = (document) => {
   const { Copies = [] } = conform(document, DISCARD, "");
   if (Copies.length === 0) refuse("Copies", "expected the id of a copy");
-  const onlyCopies = new OnlyCopies();
   return (tx, _now, context) => {
     const { subject } = context;
     const view = VolumeView.of(tx);
     const all = copiesOf(view, subject);
     const named = [...new Set(Copies.map((id) => lookUpCopy(all, id, `volume ${show(subject)}`)))];
     for (const copy of named) requireUnused(view, copy);
-    onlyCopies.guard(view, named, context);
-    return { answer: doom(tx, named) };
+    return { answer: doom(tx, named, context.review) };
   };
 };
 
 export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
   const { Node, DryRun = false } = conform(document, REMOVE, "");
-  const onlyCopies = new OnlyCopies();
   return (tx, _now, context) => {
     const { subject: name } = context;
     requireVolumeName(name, "");
@@ -131,10 +129,9 @@ export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
     }
     const copy = copyToRemove(tx, view, Node, context);
     requireUnused(view, copy);
-    onlyCopies.guard(view, [copy], context);
     const write = (): DeletionReport => {
       if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
-      return doom(tx, [tx.get("volumeCopy", copy.id) as VolumeCopy]);
+      return doom(tx, [tx.get("volumeCopy", copy.id) as VolumeCopy], context.review);
     };
     return { answer: tx.rehearse(write, () => !DryRun) };
   };

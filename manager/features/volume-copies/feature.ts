@@ -11,6 +11,7 @@ import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
 import { lapsedBackupFindings } from "./lapsed-backups.ts";
 import { startMounters } from "./mounters-loop.ts";
+import { ONLY_COPY } from "./only-copies.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
 import { useCopies } from "./use.ts";
 import { vanishedVolumeFindings } from "./vanished-volumes.ts";
@@ -69,6 +70,7 @@ const ROUTES: readonly Route[] = [
 ];
 
 export const VOLUME_COPIES: ManagerFeature = {
+  rules: [ONLY_COPY],
   problemChecks: [
     seldom(disputeFindings),
     seldom(vanishedVolumeFindings),

@@ -1,7 +1,7 @@
 /** Checks a request for a move or a restore, and makes its record. */
 
-import type { Guard } from "../../../shared/domain/api/guard.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
 import type {
   MoveCause,
   MovedVolume,
@@ -23,6 +23,7 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import type { Review } from "../../judge/review.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { shown } from "../../store/shown.ts";
@@ -33,7 +34,7 @@ import { hasNamesake, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
 import { mayTouch } from "../../volumes/owner.ts";
-import { guardAnswering } from "../../volumes/sole-writers.ts";
+import { answeringText, GIVEN_UP_NODES } from "../../volumes/sole-writers.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import {
@@ -68,7 +69,8 @@ export interface MoveRequest {
 export interface MoveContext {
   readonly now: Instant;
   readonly newId: () => string;
-  readonly guard?: Guard | undefined;
+  /** Absent for a move that nobody has asked for, and so nobody can answer for. */
+  readonly review?: Review;
 }
 
 /** Stores the move. It throws a ClusterError to refuse the request. */
@@ -83,7 +85,11 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
   }
   const hasTask = ({ name }: MovedVolume): boolean =>
     view.volumes.usesOf(name).some(({ task }) => task.nodeId === move.sourceId && isOnNode(task));
-  if (move.volumes.some(hasTask)) guardAnswering(tx.get("node", move.sourceId), context.guard);
+  const source = move.volumes.some(hasTask) ? tx.get("node", move.sourceId) : undefined;
+  if (source !== undefined && isAnswering(source)) {
+    if (context.review === undefined) refuse("", answeringText(source), "FAILED_PRECONDITION");
+    context.review.note(GIVEN_UP_NODES, source.id);
+  }
   tx.create("volumeMove", move);
   return move;
 }

@@ -36,7 +36,7 @@ import { acceptData } from "../../volumes/mounts/separated.ts";
 import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { foldersBeside } from "../../volumes/shared-folders.ts";
-import { guardAnswering } from "../../volumes/sole-writers.ts";
+import { GIVEN_UP_NODES } from "../../volumes/sole-writers.ts";
 import { tieFactsOf } from "../../volumes/ties.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { type Use, VolumeView } from "../../volumes/volume-view.ts";
@@ -46,7 +46,7 @@ const NAMES = object({ Names: list(string) });
 const POLICY = object({ Policy: choice("home", "anywhere") });
 
 /** The request in which the operator says that a node runs no task any more. */
-type Word = Pick<ActionContext, "now" | "guard">;
+type Word = Pick<ActionContext, "now" | "review">;
 
 export const forgetVolumes: ClusterAction = (document) => {
   const { Names = [] } = conform(document, NAMES, "");
@@ -242,8 +242,8 @@ function refuseIfStarted(
 }
 
 /** On the operator's word. If the node comes back, its agent stops the container. */
-function endTask(tx: WriteTx, task: Task, message: string, { now, guard }: Word): void {
-  guardAnswering(tx.get("node", task.nodeId), guard);
+function endTask(tx: WriteTx, task: Task, message: string, { now, review }: Word): void {
+  review.note(GIVEN_UP_NODES, task.nodeId);
   const status = { ...task.status, state: "orphaned", timestampMs: now, message } as const;
   tx.update("task", { ...task, status });
 }

@@ -3,22 +3,16 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { type Content, UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import { parseJson } from "../../../shared/util/document.ts";
-import { AskFirst, type ClusterAction } from "../../api/action.ts";
+import type { ClusterAction } from "../../api/action.ts";
 import type { LeaderRequests } from "../../api/requests.ts";
-import { type Look, STORAGE_LOOKS, type StorageLooks } from "../../volumes/mounts/looks.ts";
+import { type Look, lookInto, type StorageLooks } from "../../volumes/mounts/looks.ts";
 
 export type AskNode = StorageLooks["ask"];
 
 /** Only managers ask for this action. No route calls it. */
-export const lookAtStorage: ClusterAction = (document) => {
-  let answer: Content | undefined;
-  return (_tx, _now, { views }) => {
-    if (answer !== undefined) return { answer };
-    throw new AskFirst(async () => {
-      answer = (await views.read(STORAGE_LOOKS)?.ask(document as Look)) ?? UNKNOWN;
-    });
-  };
-};
+export const lookAtStorage: ClusterAction =
+  (document) =>
+  (_tx, _now, { views }) => ({ answer: lookInto(views, document as Look) });
 
 /** If the leader is away or lacks the action, the storage is in doubt, as with a silent node. */
 export function throughLeader(control: Pick<LeaderRequests, "actOnCluster"> | undefined): AskNode {

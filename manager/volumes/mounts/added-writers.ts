@@ -84,12 +84,13 @@ function checkWriter(
   if (fate === "waits") {
     const text = `${service} ${awaitingText({ name: other.spec.Name ?? "", storage: place.name })}`;
     return {
-      verdicts: [{ ...verdict, remark: { weight: "warning", text } }],
+      verdicts: [{ ...verdict, remark: { text } }],
       records: [newRecord(after, place, { state: "awaiting" })],
     };
   }
   const [text, ahead] = [writerText(tx, service, place, writer), writerAhead(tx, after, writer)];
-  return { verdicts: [{ ...verdict, remark: { weight: fate, text, ahead } }] };
+  const rule = fate === "refusal" ? "renamed-writer" : "second-writer";
+  return { verdicts: [{ ...verdict, remark: { rule, text, ahead } }] };
 }
 
 /** A service that is renamed has usually run for a while. One of the same deploy has not yet. */

@@ -3,21 +3,21 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord } from "../../../shared/domain/objects.ts";
 import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
-import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import { type Storage, sharesData, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 import { needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
 import { addedWriters } from "./added-writers.ts";
 import { earlierRecordsIn } from "./earlier.ts";
 import { checkLeaving } from "./left.ts";
-import type { VolumeLists } from "./lists.ts";
-import { type Answers, contentFrom, keyOf, type Look, looksFor } from "./looks.ts";
+import { NO_LISTS, VOLUME_LISTS } from "./lists.ts";
+import { contentFrom, lookInto, looksFor } from "./looks.ts";
 import { hasOwnData, isSplitByTasks, newRecord, usedHomeOf, withId } from "./records.ts";
 import { replicaWriters } from "./replica-writers.ts";
 import type { Findings, MountChange, MountRequest, MountVerdict, Scene } from "./scene.ts";
 import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
-import { splitText } from "./words.ts";
+import { splitHarm } from "./words.ts";
 
 export interface MountCheck {
   readonly verdicts: readonly MountVerdict[];
@@ -31,30 +31,15 @@ export interface MountCheck {
 /** @param tx has the services' next specs already */
 export function checkMounts(
   tx: ReadTx,
-  lists: VolumeLists,
-  answersTo: Answers | undefined,
-  request: MountRequest,
+  views: ViewReader,
+  request: MountRequest & Pick<Scene, "accepts">,
 ): MountCheck {
-  const wanted: Look[] = [];
-  let answers: ReturnType<Answers> = new Map();
   const contentOf: Scene["contentOf"] = (service, record) => {
     const looks = looksFor(tx, { service, record, isLeft: false });
-    wanted.push(...looks);
-    return contentFrom(
-      tx,
-      record,
-      looks.map((look) => answers.get(keyOf(look)) ?? UNKNOWN),
-    );
+    const answers = looks.map((look) => lookInto(views, look));
+    return contentFrom(tx, record, answers);
   };
-  // The first pass collects all questions, so that the nodes answer them side by side.
-  const scene = { ...request, tx, lists, contentOf };
-  const inDoubt = checkServices(scene);
-  if (wanted.length === 0 || answersTo === undefined) return inDoubt;
-  answers = answersTo(wanted);
-  return checkServices(scene);
-}
-
-function checkServices(scene: Scene): MountCheck {
+  const scene = { ...request, tx, lists: views.read(VOLUME_LISTS) ?? NO_LISTS, contentOf };
   const earlierOf = earlierRecordsIn(scene);
   const checks = scene.changes
     .filter(({ after }) => hasOwnData(after))
@@ -117,7 +102,11 @@ function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountR
   const refusal = misfitOf(scene.tx, after) ?? folderRefusal(scene.tx, after.spec, before?.spec);
   const [first] = storagesOf(after);
   if (refusal !== undefined && first !== undefined) {
-    const remark = { weight: "refusal", text: `${service}: ${refusal}` } as const;
+    const remark = {
+      ...refusal,
+      rule: "replicas-apart",
+      text: `${service}: ${refusal.text}`,
+    } as const;
     return { verdicts: [{ service, place: first, outcome: "splits", remark }], records: [] };
   }
   const known = earlier.filter(({ state }) => state === "split" || state === "spread");
@@ -132,7 +121,7 @@ function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountR
 }
 
 function checkSplit(
-  { tx, isAccepted, contentOf }: Scene,
+  { tx, accepts, contentOf }: Scene,
   { before, after }: MountChange,
   place: Storage,
   known: MountRecord | undefined,
@@ -151,10 +140,9 @@ function checkSplit(
   if (step === "keep-record") return { records: known ? [known] : [] };
   const record = newRecord(after, place, { state: step === "note-spread" ? "spread" : "split" });
   if (step !== "split") return { records: [record] };
-  const records = isAccepted ? [record] : [];
   const content = home && contentOf(after, record);
-  if (content?.kind === "none") return { records };
+  if (content?.kind === "none") return { records: accepts("split-data") ? [record] : [] };
   const service = after.spec.Name ?? "";
-  const remark = { weight: "guard", text: splitText(service, place, home, content) } as const;
-  return { verdicts: [{ service, place, outcome: "splits", remark }], records };
+  const remark = { rule: "split-data", ...splitHarm(service, place, home, content) } as const;
+  return { verdicts: [{ service, place, outcome: "splits", remark }], records: [record] };
 }

@@ -7,7 +7,7 @@ export interface LeavingFacts {
   readonly isEmpty: boolean;
   /** A label, `skep up -V` or `skep volume leave` gives the data up, or the service returns to earlier ones. */
   readonly isGivenUp: boolean;
-  /** `--yes`. */
+  /** `--yes`, or `--accept left-data`. */
   readonly isAccepted: boolean;
 }
 

@@ -25,7 +25,7 @@ import {
 } from "./records.ts";
 import { isReleased } from "./released.ts";
 import { type Findings, type MountChange, replacedIn, type Scene } from "./scene.ts";
-import { leftAhead, leftText } from "./words.ts";
+import { leftAhead, leftText, withoutSize } from "./words.ts";
 
 /** A service's earlier records, by how they relate to the change. */
 interface History {
@@ -99,7 +99,7 @@ function lostMounts(scene: Scene, change: MountChange, history: History): readon
 }
 
 function judge(scene: Scene, after: Service, history: History, record: MountRecord): Findings {
-  const { tx, isAccepted, renews = false } = scene;
+  const { tx, accepts, renews = false } = scene;
   const isKeptByOther = keepersOf(tx, after, record).some((one) => hadData(scene, one, record));
   const content = isKeptByOther ? UNKNOWN : scene.contentOf(after, record);
   const isGivenUp =
@@ -108,6 +108,7 @@ function judge(scene: Scene, after: Service, history: History, record: MountReco
     (renews && record.origin !== undefined) ||
     (record.nodeIds === undefined && isSuperseded(history, record));
   const isEmpty = content.kind === "none";
+  const isAccepted = accepts("left-data");
   const fate = decideLeaving({ isKeptByOther, isEmpty, isGivenUp, isAccepted });
   if (fate === "nothing") return { verdicts: [], records: [] };
   if (fate === "second-look") {
@@ -119,7 +120,10 @@ function judge(scene: Scene, after: Service, history: History, record: MountReco
   }
   const service = after.spec.Name ?? "";
   const text = leftText(tx, service, record, content);
-  const remark = { weight: fate, text, ahead: leftAhead(tx, after, record, content) };
+  const essence = leftText(tx, service, record, withoutSize(content));
+  const ahead = leftAhead(tx, after, record, content);
+  const remark =
+    fate === "guard" ? ({ rule: "left-data", text, essence, ahead } as const) : { text };
   return { verdicts: [{ service, place: record, outcome: "leaves", remark }], records: [] };
 }
 

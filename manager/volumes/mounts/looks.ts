@@ -18,10 +18,11 @@ import {
 } from "../../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { answerTo } from "../../judge/inquiry.ts";
 import { mountersOfNames } from "../../store/mounters.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
-import type { DutyView } from "../../topics/duty-views.ts";
+import type { DutyView, ViewReader } from "../../topics/duty-views.ts";
 import { isChanged } from "../deletion.ts";
 import { hasRun } from "../home.ts";
 import { volumeOwnerOn } from "../owner.ts";
@@ -42,13 +43,12 @@ export interface StorageLooks {
 
 export const STORAGE_LOOKS: DutyView<StorageLooks> = { name: "storage looks" };
 
-/** Gives a client's write the answers by `keyOf`. It may throw to have the write run again. */
-export type Answers = (looks: readonly Look[]) => ReadonlyMap<string, Content>;
-
-export const ANSWERS: DutyView<Answers> = { name: "answers about storages" };
-
-export function keyOf(look: Look): string {
-  return JSON.stringify(look);
+/** For a client's write. */
+export function lookInto(views: ViewReader, look: Look): Content {
+  const nodes = views.read(STORAGE_LOOKS);
+  if (nodes === undefined) return UNKNOWN;
+  const key = JSON.stringify(look);
+  return answerTo(views, { kind: "look", key, ask: () => nodes.ask(look), silence: UNKNOWN });
 }
 
 export interface Inquiry {

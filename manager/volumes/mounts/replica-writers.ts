@@ -84,11 +84,17 @@ export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[
     const label = `${VOLUME_LABEL.name}=${asksToFollow(spec) ? "shared,follow" : "shared"}`;
     const text =
       `${service}: ${mostTasks(spec)} replicas would write the ${titleOf(name)}${where}, which has ` +
-      "had one writer. Two writers destroy the data of most databases. If the program allows " +
-      `several, as for uploads, add the label ${label} under deploy.labels, or with ` +
-      "`service update --label-add`" +
+      "had one writer. Two writers destroy the data of most databases";
+    const ahead =
+      `If the program allows several, as for uploads, add the label ${label} under deploy.labels, ` +
+      "or with `service update --label-add`" +
       (isPlainFolder ? `. For a folder on each node, add ${VOLUME_LABEL.name}=anywhere` : "");
-    return { service, place, outcome: "adds-writer", remark: { weight: "refusal", text } };
+    return {
+      service,
+      place,
+      outcome: "adds-writer",
+      remark: { rule: "replica-writers", text, ahead },
+    };
   });
 }
 

@@ -1,10 +1,10 @@
 /** What the check of mounts is given, and what each of its three questions returns. */
 
-import type { WayAhead } from "../../../shared/domain/api/guard.ts";
 import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { Place } from "../../../shared/domain/volumes/storage.ts";
+import type { Harm } from "../../../shared/node/judge.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { VolumeLists } from "./lists.ts";
 
@@ -27,8 +27,6 @@ export interface MountRequest {
   /** The services that the request has removed. */
   readonly removed?: readonly Service[];
   readonly files?: Files | undefined;
-  /** The operator has said yes to what is guarded. */
-  readonly isAccepted: boolean;
   /** The client has no way to say yes, and sends a stack's services one by one: the docker CLI. */
   readonly isOneByOne?: boolean;
   /** `--renew-anon-volumes`. */
@@ -39,21 +37,26 @@ export interface Scene extends MountRequest {
   /** Has the services' next specs already. */
   readonly tx: ReadTx;
   readonly lists: VolumeLists;
+  /** True if the request accepts whatever this rule may find, also later. */
+  readonly accepts: (rule: MountRule) => boolean;
   /** What the nodes have just found in the record's storage. */
   readonly contentOf: (service: Service, record: MountRecord) => Content;
 }
+
+export type MountRule =
+  | "left-data"
+  | "split-data"
+  | "second-writer"
+  | "renamed-writer"
+  | "replica-writers"
+  | "replicas-apart";
 
 export interface MountVerdict {
   readonly service: string;
   readonly place: Place;
   readonly outcome: MountOutcome;
-  /** Absent if there is nothing to say. */
-  readonly remark?: {
-    readonly weight: "warning" | "guard" | "refusal";
-    readonly text: string;
-    /** Follows `text` while the request is refused. */
-    readonly ahead?: WayAhead | string;
-  };
+  /** Absent if there is nothing to say. Without a rule, its text is a warning. */
+  readonly remark?: Omit<Harm, "name"> & { readonly rule?: MountRule };
 }
 
 export interface Findings {

@@ -142,7 +142,7 @@ export function folderRefusal(
   tx: ReadTx,
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
-): string | undefined {
+): ReturnType<typeof whySplit> {
   for (const mount of mountsOf(spec)) {
     if (mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined) continue;
     const home = tx.get("volumeHome", mount.Source ?? "");

@@ -5,6 +5,7 @@ import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/ob
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import { type Place, storagesOf } from "../../../shared/domain/volumes/storage.ts";
+import type { Harm } from "../../../shared/node/judge.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
@@ -35,11 +36,15 @@ export function contentText(content: Content | undefined): string {
   if (content?.kind === "missing") return " (it is missing there: moved, deleted or not mounted)";
   if (content?.kind === "unknown") return " (Skep could not look inside)";
   if (content?.size === undefined) return "";
-  const bytes = formatBytes(content.size.bytes);
   const time = formatMinute(content.size.lastWriteMs);
-  return content.isPartial
-    ? ` (at least ${bytes}, last written ${time} or later)`
-    : ` (${bytes}, last written ${time})`;
+  // A count that has stopped early may have seen a tiny part of the data.
+  if (content.isPartial) return ` (last written ${time} or later)`;
+  return ` (${formatBytes(content.size.bytes)}, last written ${time})`;
+}
+
+/** A harm stays the same while a task goes on writing, and if its node is slow to answer once. */
+export function withoutSize(content: Content): Content {
+  return { kind: content.kind === "missing" ? "missing" : "data" };
 }
 
 function hostsOf(tx: ReadTx, record: MountRecord): string {
@@ -137,15 +142,17 @@ export function splitRemedy({ origin }: Place, home: VolumeHome | undefined): st
     : "Run one replica, or mount shared storage there";
 }
 
-export function splitText(
+export function splitHarm(
   service: string,
   place: Place,
   home: VolumeHome | undefined,
   content: Content | undefined,
-): string {
-  const cause = splitCause(place, home, contentText(content));
+): Omit<Harm, "name"> {
+  const textWith = (held: string): string =>
+    `${service}: several tasks split the data: ${splitCause(place, home, held)}`;
   const consent = `If they may have data of their own, add the label ${VOLUME_LABEL.name}=anywhere`;
-  return `${service}: several tasks split the data: ${cause}. ${splitRemedy(place, home)}. ${consent}`;
+  const ahead = `${splitRemedy(place, home)}. ${consent}`;
+  return { text: textWith(contentText(content)), essence: textWith(""), ahead };
 }
 
 const TWO_WRITERS = "Two writers destroy the data of most databases";

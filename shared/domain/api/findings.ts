@@ -33,16 +33,19 @@ export function findingText(finding: Finding, client: ClientKind): string {
   const { Rule, Verdict, Harm, WayAhead } = finding;
   const text = WayAhead === "" ? Harm : `${Harm}. ${WayAhead}`;
   if (Verdict !== "asks") return text;
-  return client === "skep" ? `${text}. To go on anyway: --accept ${Rule}` : `${text} (${Rule})`;
+  const yes =
+    client === "skep"
+      ? `--accept ${Rule}`
+      : `skep with --accept ${Rule}, or accept=${Rule} in the API`;
+  return `${text}. To go on anyway: ${yes}`;
 }
 
-/** The error for a change that only lacks a yes. */
+/** The error for a change that only lacks a yes. `doubts` are the texts of the findings that block it. */
 export function questionError(
+  doubts: readonly string[],
   findings: readonly Finding[],
-  client: ClientKind,
   code: ErrorCode = "FAILED_PRECONDITION",
 ): ClusterError {
-  const doubts = findings.filter(blocks).map((one) => findingText(one, client));
   const lines = ["nothing was changed, because of what would follow:", ...doubts];
   const reason = { kind: "guarded", doubts, findings } as const;
   return new ClusterError(code, lines.join("\n  "), { reason });

@@ -52,15 +52,15 @@ export function whySplit(
   mount: Mount,
   nodes: readonly ConstrainedNode[],
   home: string | undefined,
-): string | undefined {
+): { readonly text: string; readonly ahead: string } | undefined {
   const isAtHome = hasOneTask(service) || sharesHome(service);
   if (isAtHome || mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined) return undefined;
   const { Constraints = [] } = service.TaskTemplate?.Placement ?? {};
   const allowed = nodes.filter((node) => nodeMeets(Constraints, node));
   if (Constraints.length > 0 && allowed.every(({ id }) => id === home)) return undefined;
   const host = nodes.find(({ id }) => id === home)?.description?.hostname ?? (home || "HOME");
-  return (
-    `the volume ${mount.Source} is on one node, and tasks on other nodes would get an empty one. ` +
-    `Run one replica, or add the constraint node.hostname==${host}`
-  );
+  return {
+    text: `the volume ${mount.Source} is on one node, and tasks on other nodes would get an empty one`,
+    ahead: `Run one replica, or add the constraint node.hostname==${host}`,
+  };
 }

@@ -51,8 +51,8 @@ test.for([
   ["start", "start"],
   ["restart", "restart"],
 ])("a refused %s names the %s that gives up the data of one service", ([verb, alone]) => {
-  const { text } = decideKeeping({ ...FACTS, verb, spec: db(2) });
-  expect(text).toContain(`\`skep ${alone} --discard-anon-volumes db\``);
+  const { ahead } = decideKeeping({ ...FACTS, verb, spec: db(2) });
+  expect(ahead).toContain(`\`skep ${alone} --discard-anon-volumes db\``);
 });
 
 test("a lasting mount keeps the volume of the first replica alone", () => {

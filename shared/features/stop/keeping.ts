@@ -17,7 +17,6 @@
  * A guard is refused unless the request has a yes. Without `isStrict`, a refusal is a guard too.
  */
 
-import type { WayAhead } from "../../domain/api/guard.ts";
 import { isHostImage } from "../../domain/images/host-image.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { imageOf } from "../../domain/specs/spec-parts.ts";
@@ -68,8 +67,7 @@ export type KeepVerdict =
   /** The next start must ask the node. */
   | { readonly kind: "later" }
   | { readonly kind: "keep"; readonly volumes: VolumesByPath }
-  | { readonly kind: "guard"; readonly text: string; readonly ahead: WayAhead }
-  | { readonly kind: "refuse"; readonly text: string };
+  | { readonly kind: "guard" | "refuse"; readonly text: string; readonly ahead: string };
 
 export function decideKeeping(facts: KeepFacts): KeepVerdict {
   const { answer } = facts;
@@ -83,9 +81,10 @@ function decideUnseen(facts: KeepFacts, { why, imagePaths }: Silence): KeepVerdi
   if (verb === "stop" && isSingleReplica(spec)) return { kind: "later" };
   const doubt = `cannot tell whether ${spec.Name} has data in an anonymous volume: ${why}`;
   const isOnlyDoubt = hasVolume === undefined && (isStopped || verb === "stop" || verb === "start");
-  if (isOnlyDoubt || !isStrict) return guarded(facts, `${doubt}. If so, they are lost`);
-  const text = `${doubt}. Try again when its node answers. ${wayAhead(facts)}`;
-  return { kind: "refuse", text };
+  const ahead = wayAhead(facts);
+  if (isOnlyDoubt || !isStrict)
+    return { kind: "guard", text: `${doubt}. If so, they are lost`, ahead };
+  return { kind: "refuse", text: doubt, ahead: `Try again when its node answers. ${ahead}` };
 }
 
 function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerdict {
@@ -100,14 +99,10 @@ function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerd
   const loss = `the data in its anonymous volume at ${paths.join(" and ")}: ${why}`;
   const remedy = `Mount a volume there, or give a cache the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
   const isKeptOnce = paths.every((path) => covers(spec, path));
-  if (isKeptOnce || !isStrict) return guarded(facts, `${spec.Name} loses ${loss}. ${remedy}`);
-  const danger = `${spec.Name} would lose ${loss}`;
-  return { kind: "refuse", text: `${danger}. ${remedy}. ${wayAhead(facts)}` };
-}
-
-function guarded(facts: KeepFacts, text: string): KeepVerdict {
-  const docker = "If the data may go, add guard=accept to the query";
-  return { kind: "guard", text, ahead: { skep: wayAhead(facts), docker } };
+  const ahead = wayAhead(facts);
+  if (isKeptOnce || !isStrict)
+    return { kind: "guard", text: `${spec.Name} loses ${loss}. ${remedy}`, ahead };
+  return { kind: "refuse", text: `${spec.Name} would lose ${loss}`, ahead: `${remedy}. ${ahead}` };
 }
 
 /** Returns undefined if nobody can tell. */

@@ -1,4 +1,5 @@
 /** The volumes of an image's `VOLUME`, with the managers' own duties and a model of the disks. */
+
 import { describe, expect, test } from "vitest";
 import { removeService } from "../../../manager/control/service-writes.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
@@ -13,6 +14,7 @@ import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
+import { newReview } from "../../lib/review.ts";
 
 const USUAL = lastingName("shop_db", "/data", "1");
 const ANONYMOUS = "a".repeat(64);
@@ -43,7 +45,7 @@ async function shopIn(policy?: "anywhere") {
       now,
       subject: "shop",
       client: "",
-      guard: "accept",
+      review: newReview({ now, guard: "accept" }),
       features: FEATURES,
       newId: () => newId(rng),
     };

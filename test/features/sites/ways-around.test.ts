@@ -1,4 +1,5 @@
 /** Every way by which a spec comes into effect leaves a protected site closed. */
+
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { returnToVersion } from "../../../manager/control/update-actions.ts";
@@ -11,6 +12,7 @@ import { hasRules } from "../../../shared/features/sites/rule-labels.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { IS_LONG } from "../../lib/later.ts";
 import { member } from "../../lib/order-cluster.ts";
+import { reviewed } from "../../lib/review.ts";
 import { site, world } from "./scripted-edges.ts";
 
 const ALLOW = { "skep.http.allow": "192.0.2.0/24" };
@@ -47,7 +49,9 @@ async function shop(...specs) {
     stop: () => ask(stopServices),
     start: () => ask(startServices),
     returnTo: (To: number) =>
-      cluster.store.update((tx) => returnToVersion(tx, cluster.service("web"), context(), { To })),
+      cluster.store.update((tx) =>
+        reviewed(tx, context(), (own) => returnToVersion(tx, cluster.service("web"), own, { To })),
+      ),
     async crash(choose = (all) => all.at(-1)): Promise<void> {
       const live = liveTasks().filter(isWanted);
       const task = choose(live.toSorted((a, b) => a.specVersion - b.specVersion));

@@ -116,7 +116,7 @@ describe("in a script", () => {
     const before = [volumesOf(operator), tasks()];
     const refusal = await operator.type(`skep ${name} ${words}`);
     expect(refusal.exitCode).not.toBe(0);
-    expect(refusal.text).toMatch(/--yes|--discard-anon-volumes/);
+    expect(refusal.text).toMatch(/--yes|--accept only-copy|--discard-anon-volumes/);
     await operator.sleep(5);
     expect([volumesOf(operator), tasks()]).toEqual(before);
     const { exitCode, text } = await operator.type(`skep ${name} ${yes} ${words}`);
@@ -149,6 +149,6 @@ test.for([
   const { terminal, cluster } = await played(scene);
   const post = (query) =>
     cluster.during(terminal.api.call(`/skep/v1/volumes/data/${action}`, { method: "POST", query }));
-  await expect(post({})).rejects.toThrow("add guard=accept to the query");
+  await expect(post({})).rejects.toThrow("accept=only-copy in the API");
   expect((await post({ guard: "accept" })).Copies).toHaveLength(1);
 });

@@ -1,11 +1,13 @@
 /** Deploys the stack `shop` on the managers' own duties and the agents' task loops. */
+
 import { parseAction } from "../../../manager/api/action.ts";
-import { withNodeAnswers } from "../../../manager/control/mount-writes.ts";
+import { inquiring } from "../../../manager/control/inquiring-views.ts";
 import { removeService, writeSpec } from "../../../manager/control/service-writes.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
 import { leftDataFindings } from "../../../manager/features/volumes/checks/left-data.ts";
 import { VOLUMES } from "../../../manager/features/volumes/feature.ts";
+import { withAnswers } from "../../../manager/judge/inquiry-driver.ts";
 import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
@@ -20,6 +22,7 @@ import { listedChange, settledRecords } from "../../../manager/volumes/mounts/se
 import { NONE } from "../../../shared/domain/volumes/looks-topic.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
+import { reviewed } from "../../lib/review.ts";
 import { VolumeCluster } from "../../lib/volume-cluster.ts";
 
 export const NODES = ["a", "b", "c"];
@@ -70,14 +73,15 @@ export async function openShop(policy?) {
   const act = async (action, document, guard?, seconds = 6) => {
     const now = cluster.clock.now();
     const context = { now, subject: "shop", client: "", features: FEATURES, guard };
-    const { answer } = await withNodeAnswers(views, signal, (answered) =>
-      cluster.store.update((tx) =>
-        action(JSON.parse(JSON.stringify(document)))(tx, now, {
-          ...context,
-          newId: () => newId(rng),
-          views: answered,
-        }),
-      ),
+    const { answer } = await withAnswers(signal, (inquiry, requireAnswers) =>
+      cluster.store.update((tx) => {
+        const asking = { ...context, newId: () => newId(rng), views: inquiring(views, inquiry) };
+        const result = reviewed(tx, asking, (own) =>
+          action(JSON.parse(JSON.stringify(document)))(tx, now, own),
+        );
+        requireAnswers();
+        return result;
+      }),
     );
     await cluster.run(seconds);
     const textOf = (remarks) => remarks.map(({ Message }) => Message).join("\n");

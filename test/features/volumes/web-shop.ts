@@ -1,11 +1,11 @@
 /** The stack `shop` with a service `web`, and the ways in which clients scale it. */
+
 import { updateService, writeSpec } from "../../../manager/control/service-writes.ts";
 import { returnToVersion } from "../../../manager/control/update-actions.ts";
 import { SCALE_ACTIONS } from "../../../manager/features/autoscale/writes.ts";
 import { splitVolumeNotices } from "../../../manager/features/volumes/checks/split-volumes.ts";
 import { changedService } from "../../../manager/orchestrator/next-spec.ts";
-import { FEATURES } from "../../../manager/process/features.ts";
-import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";
+import { reviewed } from "../../lib/review.ts";
 import { app, openShop } from "./shop.ts";
 
 export function web(Replicas, { mounts = ["up:/up"], Placement, EndpointSpec, ...rest } = {}) {
@@ -18,14 +18,16 @@ export async function open(policy?) {
   const shop = await openShop(policy);
   const { cluster } = shop;
   const serviceIn = (tx) => tx.by("service", "name", "shop_web")[0];
-  const context = () => ({ now: cluster.clock.now(), features: FEATURES, views: NO_VIEWS });
   const write = async (change) => {
-    await cluster.store.update((tx) => change(tx, serviceIn(tx)));
+    await cluster.store.update((tx) =>
+      reviewed(tx, cluster.context, (context) => change(tx, serviceIn(tx), context)),
+    );
     await cluster.run(6);
   };
   const withReplicas = ({ spec }, Replicas) => ({ ...spec, Mode: { Replicated: { Replicas } } });
   const update = (specOf, rollback = "") =>
-    write((tx, service) => {
+    write((tx, service, context) => {
+      if (rollback !== "") context.review.intent = "rollback";
       const { id, meta } = service;
       const request = {
         id,
@@ -34,7 +36,7 @@ export async function open(policy?) {
         client: "",
         rollback,
       };
-      updateService(tx, request, specOf(service), context());
+      updateService(tx, request, specOf(service), context);
     });
   const deploy = async (specs, options) => (await shop.up([specs].flat(), options)).refused;
   return {
@@ -46,9 +48,11 @@ export async function open(policy?) {
     scale: (replicas) => update((service) => withReplicas(service, replicas)),
     rollBackService: () => update(({ spec }) => spec, "previous"),
     returnTo: (To) =>
-      write((tx, service) => returnToVersion(tx, service, { ...context(), client: "" }, { To })),
+      write((tx, service, context) =>
+        returnToVersion(tx, service, { ...context, client: "" }, { To }),
+      ),
     pin: (Replicas) =>
-      write((tx, service) => SCALE_ACTIONS["pin"]({ Replicas })(tx, service, context())),
+      write((tx, service, context) => SCALE_ACTIONS["pin"]({ Replicas })(tx, service, context)),
     /** As 0.6.0 did, which let the second replica go to another node. */
     scaleUnchecked: (replicas, change = {}) =>
       write((tx, service) => {

@@ -1,23 +1,31 @@
 /** Refuses the requests that would leave a host without the certificate of its secret. */
 
 import type { Secret, Service } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import {
   type HostName,
   isLocalName,
   isWildcard,
 } from "../../../../shared/features/sites/host-name.ts";
 import { hostsOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
+import type { Harm } from "../../../../shared/node/judge.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { timestamp } from "../../../api/json.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
+import {
+  ALL_SPECS,
+  type ChangeRule,
+  type ClientChange,
+  eachService,
+  renewedSecrets,
+} from "../../../judge/change.ts";
 import { shown } from "../../../store/shown.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { bundleFor, bundleOf } from "./own-certificate.ts";
-import type { ServedCertificate } from "./pem-bundle.ts";
 import { accountOf } from "./records.ts";
 import { NO_ACCOUNT, NO_WILDCARDS } from "./status.ts";
 import { secretNameOf, specsOf, wantedOf } from "./wanted.ts";
@@ -26,11 +34,58 @@ const FIELD = `Labels.${TLS_LABEL.name}`;
 /** The machine that made a certificate may have a clock that is ahead. */
 const CLOCK_SLACK_MS = 300_000;
 
-/** Checks only the hosts that the request adds, or gives another secret. */
+export const EXPIRED_CERTIFICATE: ChangeRule = {
+  id: "expired-certificate",
+  verdict: "refuses",
+  protects: "a site's visitors",
+  finds: "replace the site's certificate by one that has expired, or is not valid yet",
+  instead: "use a valid certificate",
+  code: "INVALID_ARGUMENT",
+  check: (change) => [
+    ...renewedSecrets(change).flatMap((secret) => outdatedVersion(change, secret)),
+    ...outdatedSecrets(change),
+  ],
+};
+
+const outdatedSecrets: ChangeRule["check"] = eachService(
+  ALL_SPECS,
+  ({ stored, service }, { before, after, now }) => {
+    const name = service && secretNameOf(after, service.spec);
+    const [secret] = name === undefined ? [] : after.by("secret", "name", name);
+    if (service === undefined || name === undefined || secret === undefined) return [];
+    return addedHosts(after, service.spec, stored).flatMap((host) => {
+      const problem = timeProblemOf(secret, now);
+      // A new site has no visitors to lose, and the deploy of its whole stack need not wait for it.
+      if (problem === undefined || !hasOtherCertificate(before, host, name)) return [];
+      const text = `the secret ${name} ${problem}, so browsers would refuse ${host}`;
+      return { field: FIELD, text, ahead: "Name a secret with a valid certificate" };
+    });
+  },
+);
+
+function outdatedVersion({ before, after, now }: ClientChange, secret: Secret): readonly Harm[] {
+  const { Name: name = "" } = secret.spec;
+  const users = namesOf(usersOf(before, name)).filter((one) => after.by("service", "name", one)[0]);
+  const problem = users.length === 0 ? undefined : timeProblemOf(secret, now);
+  if (problem === undefined) return [];
+  const text = `the new version ${problem}. ${useOf(before, name, users)}`;
+  return [{ kind: "secret", name, field: "Data", text, ahead: "Give it a valid certificate" }];
+}
+
+/** Lists the hosts that the request adds, or gives another secret. */
+function addedHosts(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+): readonly HostName[] {
+  const isKept = stored && secretNameOf(tx, stored.spec) === secretNameOf(tx, spec);
+  const kept = isKept ? hostsOf(stored.spec) : [];
+  return hostsOf(spec).filter((host) => !kept.includes(host));
+}
+
 export const checkService: ServiceCheck = (tx, spec, stored, now) => {
   const name = secretNameOf(tx, spec);
-  const kept = stored && secretNameOf(tx, stored.spec) === name ? hostsOf(stored.spec) : [];
-  const hosts = hostsOf(spec).filter((host) => !kept.includes(host));
+  const hosts = addedHosts(tx, spec, stored);
   if (hosts.length === 0) return [];
   if (name === undefined) return acmeWarnings(tx, hosts, stored);
   const [secret] = tx.by("secret", "name", name);
@@ -39,16 +94,10 @@ export const checkService: ServiceCheck = (tx, spec, stored, now) => {
     return refuse(FIELD, `the secret ${name} does not exist: create it with \`${make}\``);
   }
   checkOneSecret(tx, hosts, name, stored);
-  const warnings = hosts.flatMap((host) => {
-    const bundle = bundleFor(secret.data, host);
-    if ("problem" in bundle) return refuse(FIELD, `the secret ${name} ${bundle.problem}`);
-    const problem = timeProblem(bundle, now);
-    // A new site has no visitors to lose, and the deploy of its whole stack need not wait for it.
-    if (problem === undefined || !hasOtherCertificate(tx, host, name)) return problem ?? [];
-    const harm = `so browsers would refuse ${host}. Name a secret with a valid certificate`;
-    return refuse(FIELD, `the secret ${name} ${problem}, ${harm}`);
-  });
-  return [...new Set(warnings)].map((problem) => `the secret ${name} ${problem}`);
+  for (const bundle of hosts.map((host) => bundleFor(secret.data, host)))
+    if ("problem" in bundle) refuse(FIELD, `the secret ${name} ${bundle.problem}`);
+  const problem = timeProblemOf(secret, now);
+  return problem === undefined ? [] : [`the secret ${name} ${problem}`];
 };
 
 function hasOtherCertificate(tx: ReadTx, host: HostName, secret: string): boolean {
@@ -90,34 +139,40 @@ function acmeWarnings(
   return [...warn(plain, NO_ACCOUNT), ...warn(open.filter(isWildcard), NO_WILDCARDS)];
 }
 
+function usersOf(tx: ReadTx, secret: string): readonly ServiceSpec[] {
+  return sitesIn(tx)
+    .flatMap(specsOf)
+    .filter((spec) => secretNameOf(tx, spec) === secret);
+}
+
+function namesOf(specs: readonly ServiceSpec[]): readonly string[] {
+  return [...new Set(specs.map(({ Name = "" }) => Name))].sort();
+}
+
+function useOf(tx: ReadTx, secret: string, users: readonly string[]): string {
+  return `The secret ${secret} is the certificate of the ${listOfServices(tx, users)}`;
+}
+
 export function checkSecret(tx: ReadTx, write: SecretWrite): void {
   const name = write.stored.spec.Name ?? "";
-  const users = sitesIn(tx)
-    .flatMap(specsOf)
-    .filter((spec) => secretNameOf(tx, spec) === name);
+  const users = usersOf(tx, name);
   if (users.length === 0) return;
-  const names = [...new Set(users.map(({ Name = "" }) => Name))].sort();
-  if (write.kind === "remove") refuseInUse(tx, "secret", name, names);
+  if (write.kind === "remove") refuseInUse(tx, "secret", name, namesOf(users));
   const hosts = write.kind === "set" ? users.flatMap(hostsOf) : [];
   for (const bundle of [bundleOf(write.data), ...hosts.map((one) => bundleFor(write.data, one))]) {
-    const problem = "problem" in bundle ? bundle.problem : timeProblem(bundle, write.now);
-    if (problem === undefined) continue;
-    const use = `The secret ${name} is the certificate of the ${listOfServices(tx, names)}`;
-    refuse("Data", `the new version ${problem}. ${use}`);
+    if ("problem" in bundle)
+      refuse("Data", `the new version ${bundle.problem}. ${useOf(tx, name, namesOf(users))}`);
   }
 }
 
 /** True if this version of a secret is a site's certificate that browsers would refuse. */
-export function isOutdatedCertificate(tx: ReadTx, { spec, data }: Secret, now: Instant): boolean {
-  const isUsed = sitesIn(tx)
-    .flatMap(specsOf)
-    .some((site) => secretNameOf(tx, site) === spec.Name);
-  if (!isUsed) return false;
-  const bundle = bundleOf(data);
-  return !("problem" in bundle) && timeProblem(bundle, now) !== undefined;
+export function isOutdatedCertificate(tx: ReadTx, secret: Secret, now: Instant): boolean {
+  return usersOf(tx, secret.spec.Name ?? "").length > 0 && timeProblemOf(secret, now) !== undefined;
 }
 
-function timeProblem(certificate: ServedCertificate, now: Instant): string | undefined {
+function timeProblemOf({ data }: Secret, now: Instant): string | undefined {
+  const certificate = bundleOf(data);
+  if ("problem" in certificate) return undefined;
   const { notBeforeMs, notAfterMs } = certificate;
   if (notAfterMs <= now) return `has a certificate that expired at ${timestamp(notAfterMs)}`;
   if (notBeforeMs <= now + CLOCK_SLACK_MS) return undefined;

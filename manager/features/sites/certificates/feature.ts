@@ -8,7 +8,7 @@ import type { AcmePorts } from "./acme/acme-ports.ts";
 import { AcmeAuthority } from "./adapters/acme-authority.ts";
 import { selfCheck } from "./adapters/self-check.ts";
 import { startCertificates } from "./certificates-loop.ts";
-import { checkSecret, checkService } from "./checks.ts";
+import { checkSecret, checkService, EXPIRED_CERTIFICATE } from "./checks.ts";
 import { certificateEvent, certificateMetrics } from "./observe.ts";
 import { siteCertificateFindings } from "./problems.ts";
 import { adoptLocalCa, CERTIFICATE_ROUTES } from "./routes.ts";
@@ -23,6 +23,7 @@ function network(clock: Clock): AcmePorts {
 
 export const CERTIFICATES: ManagerFeature = {
   problemChecks: [seldom(siteCertificateFindings)],
+  rules: [EXPIRED_CERTIFICATE],
   check: checkService,
   checkSecret,
   actingDuty: (ports, signal) => startCertificates(ports, network(ports.clock), signal),

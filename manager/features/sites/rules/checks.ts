@@ -15,12 +15,15 @@ import {
   hasRules,
   RULE_LABELS,
 } from "../../../../shared/features/sites/rule-labels.ts";
+import type { Harm } from "../../../../shared/node/judge.ts";
+import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
 import { portsOf } from "../../../allocator/allocation.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
 import { fieldOf } from "../../../control/respell-labels.ts";
+import { ALL_SPECS, type ChangeRule, eachService } from "../../../judge/change.ts";
 import { holdAfter } from "../../../orchestrator/hold.ts";
 import { shown } from "../../../store/shown.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -98,27 +101,55 @@ export function taskNetworkWarnings(
   return [`${what} includes addresses of the network ${name}, so its tasks count too`];
 }
 
+export const SITE_BYPASS: ChangeRule = {
+  id: "site-bypass",
+  verdict: "refuses",
+  protects: "a site's password, allow list and rate limit",
+  finds: "open a way to its tasks that passes no edge, such as a published port",
+  instead: "close that way in an update of its own first",
+  check: eachService(ALL_SPECS, ({ stored, service }, { before, now }) => {
+    if (service === undefined || service.spec === stored?.spec) return [];
+    if (hasRules(service.spec)) return bypassesOf(before, service.spec, stored, now).added;
+    return stored === undefined ? [] : waysToOldTasks(before, service.spec, stored);
+  }),
+};
+
+type Bypass = Omit<Harm, "name">;
+
+const rulesIn = (spec: ServiceSpec): readonly string[] =>
+  RULE_LABELS.filter((label) => labelOf(spec, label) !== undefined).map(({ name }) => name);
+
 /** A service that has a way around its rules already can still be changed, and gets a warning. */
+function bypassesOf(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+  now: Instant,
+): Readonly<Record<"added" | "known", readonly Bypass[]>> {
+  const before = stored?.spec ?? {};
+  const newRule = rulesIn(spec).find((name) => !rulesIn(before).includes(name));
+  const earlier = newRule === undefined ? waysAround(tx, before, stored) : [];
+  const keepsPorts = newRule !== undefined && stored && holdAfter(stored, spec, now) !== undefined;
+  const bypassOf = (way: string): Bypass => ({
+    field: fieldOf(newRule ?? rulesIn(spec)[0] ?? ""),
+    text: `visitors could get around ${newRule ? "this rule" : "the site's rules"}, because ${way}`,
+  });
+  const ways = waysAround(tx, spec, stored, keepsPorts);
+  return {
+    added: ways.filter((way) => !earlier.includes(way)).map(bypassOf),
+    known: ways.filter((way) => earlier.includes(way)).map(bypassOf),
+  };
+}
+
 export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   const before = stored?.spec ?? {};
-  const has = (one: ServiceSpec): readonly string[] =>
-    RULE_LABELS.filter((label) => labelOf(one, label) !== undefined).map(({ name }) => name);
-  const removed = hasRoutes(spec) ? has(before).filter((name) => !has(spec).includes(name)) : [];
+  const removed = rulesIn(before).filter(
+    (name) => hasRoutes(spec) && !rulesIn(spec).includes(name),
+  );
   const warnings: string[] = removed.map((name) => `this update removes the site's rule ${name}`);
-  if (!hasRules(spec)) {
-    if (stored !== undefined) checkOldTasks(tx, spec, stored);
-    return warnings;
-  }
+  if (!hasRules(spec)) return warnings;
   warnings.push(...taskNetworkWarnings(tx, ALLOW_LABEL.name, labelOf(spec, ALLOW_LABEL) ?? []));
-  const added = has(spec).find((name) => !has(before).includes(name));
-  const known = added === undefined ? waysAround(tx, before, stored) : [];
-  const keepsPorts = added !== undefined && stored && holdAfter(stored, spec, now) !== undefined;
-  for (const way of waysAround(tx, spec, stored, keepsPorts)) {
-    const what = added ? "this rule" : "the site's rules";
-    const problem = `visitors could get around ${what}, because ${way}`;
-    if (known.includes(way)) warnings.push(problem);
-    else refuse(fieldOf(added ?? has(spec)[0] ?? ""), problem, "FAILED_PRECONDITION");
-  }
+  warnings.push(...bypassesOf(tx, spec, stored, now).known.map(({ text }) => text));
   const secret = usersSecretOf(tx, spec);
   const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
   if (passwords === undefined || !("problem" in passwords)) return warnings;
@@ -126,16 +157,18 @@ export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   return [...warnings, `nobody can enter, because ${passwords.problem}`];
 };
 
-/** Refuses a spec without rules that opens a way to the old tasks, for which a rule stays in force. */
-function checkOldTasks(tx: ReadTx, spec: ServiceSpec, stored: Service): void {
+/** For a spec without rules. A rule stays in force for the old tasks. */
+function waysToOldTasks(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly Bypass[] {
   const [label] = specsInForce(tx, stored).keys();
-  if (label === undefined || earlierSpecs(tx, stored, spec).length === 0) return;
+  if (label === undefined || earlierSpecs(tx, stored, spec).length === 0) return [];
   const known = waysAround(tx, stored.spec, stored);
-  const way = waysAround(tx, spec, stored).find((one) => !known.includes(one));
-  if (way === undefined) return;
-  const problem = `the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`;
-  const next = "Or open the site first: remove the rule in an update of its own";
-  refuse(fieldOf(label.name), `${problem}. ${next}`, "FAILED_PRECONDITION");
+  return waysAround(tx, spec, stored)
+    .filter((way) => !known.includes(way))
+    .map((way) => ({
+      field: fieldOf(label.name),
+      text: `the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`,
+      ahead: "Or open the site first: remove the rule in an update of its own",
+    }));
 }
 
 const namesOf = (services: readonly Service[]): readonly string[] =>

@@ -53,10 +53,11 @@ export const forgetVariables: AnsweringAction<{ Removed: readonly string[] }> =
   };
 
 function apply(write: StackWrite, given: Change): VariablesResult {
-  const { tx, stack, outcome } = write;
+  const { tx, stack, outcome, review } = write;
+  review.intent = "values";
   const history = historyOfStack(tx, stack, failingIn(write));
   refuseStaleChange(write, given);
-  const change = given.isImport ? admitImport(write, history, given) : given;
+  const change = given.isImport ? admitImport(write, given) : given;
   const names = [...change.set.keys(), ...change.removed];
   const record = store(write, change, names);
   const last = history.versions.at(-1);

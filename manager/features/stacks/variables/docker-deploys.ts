@@ -4,9 +4,9 @@ import type { ServiceUses } from "../../../../shared/domain/api/stack-variables.
 import type { Service, Variable } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type Values, withLiteralBraces } from "../../../../shared/domain/specs/interpolation.ts";
+import type { Harm } from "../../../../shared/node/judge.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { refuse } from "../../../../shared/util/document.ts";
-import type { ServiceWrite } from "../../../api/feature.ts";
+import { type ChangeRule, eachService } from "../../../judge/change.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { nameOf, stackOf } from "../members.ts";
 import { historyOfStack, versionRunBy } from "../versions.ts";
@@ -19,30 +19,35 @@ interface Use {
   readonly after: string | undefined;
 }
 
-export function refuseOtherValues(tx: ReadTx, write: ServiceWrite): Service {
-  const { service, stored, isRollback } = write;
-  // `docker service update` names its change, and sends back the `Runtime` that the API fills in.
-  const isFromFile = service.spec.TaskTemplate?.Runtime === undefined;
-  if (stored === undefined || write.stack !== undefined || isRollback || !isFromFile)
-    return service;
+export const STACK_VARIABLES: ChangeRule = {
+  id: "stack-variables",
+  verdict: "refuses",
+  protects: "the variables that a stack keeps in the cluster",
+  finds: "replace one of their values by the shell's",
+  instead: "deploy with `skep up`, or first run `skep env rm --all`",
+  clients: "It holds only for `docker stack deploy`, which reads the shell's variables",
+  check: eachService(["file"], ({ stored, asked }, { before }) =>
+    stored === undefined ? [] : lostValues(before, stored, asked),
+  ),
+};
+
+function lostValues(tx: ReadTx, stored: Service, spec: ServiceSpec): readonly Omit<Harm, "name">[] {
   const stack = stackOf(stored);
   const record = stack === undefined ? undefined : tx.get("stackVariables", stack);
-  if (stack === undefined || record === undefined) return service;
+  if (stack === undefined || record === undefined) return [];
   const { variables } = versionRunBy(historyOfStack(tx, stack), stored) ?? {};
   const uses = variables?.uses.Services.find(({ Name }) => Name === nameOf(stored));
-  if (variables === undefined || uses === undefined) return service;
+  if (variables === undefined || uses === undefined) return [];
   const present = valuesOf(record.values);
   const lost = variables.values.filter((variable) =>
-    usesOf(variable.name, uses, stored.spec, service.spec).some((use) =>
-      loses(use, variable, present),
-    ),
+    usesOf(variable.name, uses, stored.spec, spec).some((use) => loses(use, variable, present)),
   );
-  if (lost.length === 0) return service;
+  if (lost.length === 0) return [];
   const names = someNames(lost.map(({ name }) => name));
-  const harm = `${stack} keeps its variables in the cluster, and ${nameOf(stored)} would lose the stack's value of ${names}`;
+  const text = `${stack} keeps its variables in the cluster, and ${nameOf(stored)} would lose the stack's value of ${names}`;
   const end = sh`skep env rm --all -p ${stack}`;
   const ahead = `Deploy with \`${sh`skep up ${stack}`}\`. To deploy with the shell's variables again, first run \`${end}\``;
-  return refuse("", `${harm}. ${ahead}`, "FAILED_PRECONDITION");
+  return [{ text, ahead }];
 }
 
 function usesOf(

@@ -1,9 +1,8 @@
 /** Finds the services that have gone back to an earlier value of one of their stack's variables. */
 
-import { doubtFor } from "../../../../shared/domain/api/guard.ts";
 import { utf8Text } from "../../../../shared/domain/api/json-bytes.ts";
 import type { EntryUses } from "../../../../shared/domain/api/stack-variables.ts";
-import type { DeployedVariables } from "../../../../shared/domain/objects.ts";
+import type { DeployedVariables, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import {
   type Expansion,
@@ -15,13 +14,14 @@ import {
 import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import type { RollbackCheck } from "../../../api/feature.ts";
 import type { FileId } from "../../../control/file-versions.ts";
+import { type ChangeRule, eachService } from "../../../judge/change.ts";
 import { specsInUse } from "../../../protections/rotated-secrets.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { nameOf, stackOf } from "../members.ts";
 import { historyOfStack, type StackHistory } from "../versions.ts";
 import { differingNames, someNames, valuesOf } from "./record.ts";
+import { REVIVED_VARIABLES } from "./restore.ts";
 import { entryValue, namesOfEntry, takes } from "./uses.ts";
 
 interface EarlierValue {
@@ -30,10 +30,51 @@ interface EarlierValue {
   readonly value: string | undefined;
 }
 
-/** A rollback may undo the service's last change. It asks before it goes further past `skep env`. */
-export const checkEarlierValues: RollbackCheck = (tx, spec, stored, guard) => {
+const SET_AGAIN = "To keep the new value, deploy the earlier version's files instead";
+
+export const EARLIER_VARIABLE: ChangeRule = {
+  id: "earlier-variable",
+  verdict: "asks",
+  protects: "a variable's value that may have leaked",
+  finds: "roll back past `skep env set`, further than a service's last change",
+  instead: "deploy the earlier version's files",
+  check(change) {
+    const leaked = "may be a key that has leaked";
+    const [ofStack] = change.facts(REVIVED_VARIABLES);
+    if (ofStack !== undefined) {
+      const { stack: name, version, names } = ofStack;
+      const text = `version ${version} has an earlier value of ${names.join(", ")}, which ${leaked}`;
+      return names.length === 0 ? [] : [{ kind: "variables", name, text, ahead: SET_AGAIN }];
+    }
+    return eachService(["rollback"], ({ name, asked, stored }) => {
+      const { revived = [] } = (stored && earlierNames(change.before, asked, stored)) ?? {};
+      const text = `${name} would undo a change of the stack's ${revived.join(", ")}, whose earlier value ${leaked}`;
+      return revived.length === 0 ? [] : [{ text, ahead: SET_AGAIN }];
+    })(change);
+  },
+};
+
+export function earlierValueWarnings(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service,
+): readonly string[] {
+  const [stack = "", { kept }] = [stackOf(stored), earlierNames(tx, spec, stored)];
+  if (kept.length === 0) return [];
+  return [
+    `${nameOf(stored)} goes back to an earlier value of ${someNames(kept)}, but ${stack} keeps the new one for its next deploy. ` +
+      `To change that, run \`${sh`skep env set -p ${stack} ${kept[0] ?? ""}`}\``,
+  ];
+}
+
+/** A rollback may undo the service's last change. `revived` are the names for which it goes further. */
+function earlierNames(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service,
+): Readonly<Record<"revived" | "kept", readonly string[]>> {
   const stack = stackOf(stored);
-  if (stack === undefined || !tx.get("stackVariables", stack)) return { doubts: [], notes: [] };
+  if (stack === undefined || !tx.get("stackVariables", stack)) return { revived: [], kept: [] };
   const history = historyOfStack(tx, stack);
   const earlier = earlierValuesIn(tx, history, spec);
   const recent = [stored.previousSpec, ...specsInUse(tx, stored)].flatMap((one) =>
@@ -45,16 +86,8 @@ export const checkEarlierValues: RollbackCheck = (tx, spec, stored, guard) => {
   const revived = names
     .filter((name) => !shared.some((one) => one.name === name))
     .filter((name) => !values.find((one) => one.name === name)?.isOfDeploy);
-  const kept = names.filter((name) => !revived.includes(name));
-  const harm = `${nameOf(stored)} would undo a change of the stack's ${someNames(revived)}, whose earlier value may be a key that has leaked`;
-  const note =
-    `${nameOf(stored)} goes back to an earlier value of ${someNames(kept)}, but ${stack} keeps the new one for its next deploy. ` +
-    `To change that, run \`${sh`skep env set -p ${stack} ${kept[0] ?? ""}`}\``;
-  return {
-    doubts: revived.length > 0 ? [doubtFor(guard, harm, "To go back anyway, add --yes")] : [],
-    notes: kept.length > 0 ? [note] : [],
-  };
-};
+  return { revived, kept: names.filter((name) => !revived.includes(name)) };
+}
 
 /** Lists the earlier versions' values that the spec has in place of the last one's. It may repeat them. */
 export function earlierValuesIn(

@@ -1,12 +1,19 @@
 /** Takes a stack's variables back with a rollback, so that the next deploy does not undo that. */
 
-import { doubtFor } from "../../../../shared/domain/api/guard.ts";
 import type { StackVersion } from "../../../../shared/domain/objects.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { raiseDoubt, type StackWrite } from "../outcome.ts";
+import type { Fact } from "../../../judge/change.ts";
+import type { StackWrite } from "../outcome.ts";
 import type { StackHistory } from "../versions.ts";
 import { differingNames, someNames, storeVariables, valuesOf, withVariablesOf } from "./record.ts";
 import { reaching } from "./uses.ts";
+
+/** The variables that the rollback of a whole stack gives a value from before `skep env set`. */
+export const REVIVED_VARIABLES: Fact<{
+  readonly stack: string;
+  readonly version: number;
+  readonly names: readonly string[];
+}> = { name: "revived variables" };
 
 /**
  * Leaves a value that still waits for a deploy, and one that the target has no use for. A variable
@@ -20,12 +27,17 @@ export function restoreVariables(
   target: StackVersion,
   isUndo: boolean,
 ): readonly string[] {
-  const { tx, stack, outcome } = write;
+  const { tx, stack, outcome, review } = write;
   const record = tx.get("stackVariables", stack);
   // A version from before the import is taken to have had the imported values.
   const then = versions.find((one) => one.version >= target.version && one.variables)?.variables;
   const running = versions.findLast(({ variables }) => variables)?.variables;
-  if (record === undefined || then === undefined || running === undefined) return [];
+  const noteRevived = (names: readonly string[]): void =>
+    review.note(REVIVED_VARIABLES, { stack, version: target.version, names });
+  if (record === undefined || then === undefined || running === undefined) {
+    noteRevived([]);
+    return [];
+  }
   const users = target.services.map(({ spec }) => reaching(then.uses, spec));
   const changed = differingNames(then.values, running.values).filter((name) =>
     users.some((reaches) => reaches(name)),
@@ -36,12 +48,7 @@ export function restoreVariables(
   const revived = then.values.filter(
     ({ name, value }) => changed.includes(name) && !isOfDeploy(name) && stored.get(name) !== value,
   );
-  if (revived.length > 0 && !isUndo) {
-    const names = revived.map(({ name }) => name).join(", ");
-    const harm = `version ${target.version} has an earlier value of ${names}, which may be a key that has leaked`;
-    const Message = doubtFor(write.guard, harm, "To go back anyway, add --yes");
-    raiseDoubt(write, { Kind: "variables", Name: stack, Message });
-  }
+  noteRevived(isUndo ? [] : revived.map(({ name }) => name));
   const waiting = differingNames(running.values, record.values);
   const taken = changed.filter((name) => !waiting.includes(name) && (!isUndo || isOfDeploy(name)));
   // The command that is undone has brought its own values, so it has a copy.

@@ -3,7 +3,7 @@
  * show whether the refusal and the problem, or their absence, were right.
  */
 import { join } from "node:path";
-import { guardRefusal } from "../../../../../shared/domain/api/guard.ts";
+import { questionError } from "../../../../../shared/domain/api/findings.ts";
 import { alarmOf, checkAlarm, eventually, isAtRest } from "../alarms.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Folder } from "../disk-machine.ts";
@@ -28,7 +28,7 @@ interface EditOptions {
   readonly yes?: boolean;
 }
 
-const GUARDED = guardRefusal([]).message;
+const GUARDED = questionError([], []).message;
 /** A node's second look, and the next list of problems, come within this time. */
 const WATCH_SECONDS = 8;
 const DIFFERENT_HOMES = /different homes: (.+?)\. .*`(skep volume move [^`]+)`/;
