@@ -5,7 +5,7 @@ import { FINDING_ID, type Yes } from "../../shared/node/judge.ts";
 import { refuse, show } from "../../shared/util/document.ts";
 import type { ChangeRule } from "./change.ts";
 
-/** Skep's own clients always send one of the two parameters, and the docker CLI can send neither. */
+/** Skep's own clients always send `guard`, which the docker CLI can't. */
 export function parseYes(
   { guard = "", accept = "" }: { readonly guard?: string; readonly accept?: string },
   rules: readonly ChangeRule[],
@@ -19,6 +19,6 @@ export function parseYes(
     if (!asking.includes(id))
       refuse("accept", `${show(id)}: expected a finding's ID, or one of ${asking.join(", ")}`);
   }
-  const client = guard === "" && accept === "" ? "docker" : "skep";
+  const client = guard === "" ? "docker" : "skep";
   return { client, acceptsAll: guard === "accept", accepted };
 }
