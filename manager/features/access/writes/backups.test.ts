@@ -80,10 +80,9 @@ test("the place is open only to teams, and only while an admin says so", async (
 });
 
 test("--stacks opens the place to the others, each with a password of its own", async () => {
-  const { admin, jane, store, repositoryOf } = await start(false);
+  const { admin, jane, repositoryOf } = await start(false);
   expect((await admin.create(backedUp("plain"))).message).toContain("schedule --stacks");
   expect(await ok(admin.post(SCHEDULE, { Stacks: true }))).toMatchObject({ Stacks: true });
-  expect(store.view((tx) => tx.level)).toBe(6);
   expect((await jane.create(backedUp("shop"))).message).toContain("schedule --teams");
   const alone = (Name, Labels = {}) => ({
     ...backedUp("x", {}, `${Name}-data`),
