@@ -12,27 +12,14 @@ import { isSame } from "../../shared/util/is-same.ts";
 import { KINDS, TABLE_NAMES } from "./schema.ts";
 import type { TableName } from "./types.ts";
 
-function featuresOfLabel({ name, level, laterValues = {}, parse }: Label): readonly Feature[] {
-  const path = ["spec", "Labels", name];
-  return [
-    {
-      name: `the label ${name}`,
-      level: level ?? BASE_LEVEL,
-      path,
-      accepts: (text) => parse(text) !== undefined,
-    },
-    ...Object.entries(laterValues).map(([value, since]) => ({
-      name: `the label ${name}=${value}`,
-      level: since,
-      path,
-      accepts: (text: string) => text === value,
-    })),
-  ];
+function featureOfLabel({ name, level = BASE_LEVEL, parse }: Label): Feature {
+  const accepts = (text: string): boolean => parse(text) !== undefined;
+  return { name: `the label ${name}`, level, path: ["spec", "Labels", name], accepts };
 }
 
 function featuresOfKind(table: TableName, labels: readonly Label[]): readonly Feature[] {
   const { level = BASE_LEVEL, noun, spec } = KINDS[table];
-  const ofLabels = (table === "service" ? labels : []).flatMap(featuresOfLabel);
+  const ofLabels = (table === "service" ? labels : []).map(featureOfLabel);
   return [
     { name: noun, level, path: [] },
     ...(FIELD_FEATURES[table] ?? []),

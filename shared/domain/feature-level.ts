@@ -23,7 +23,7 @@ const RELEASES = [
 
 /** A kind, a field or a label that came after the base level. */
 export interface Feature {
-  /** For messages, like "the label skep.api=full". */
+  /** For messages, like "the label skep.api". */
   readonly name: string;
   readonly level: number;
   /** The properties that lead to its value. A list on the way stands for each of its items. */

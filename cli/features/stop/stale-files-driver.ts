@@ -6,7 +6,6 @@
 import { statSync } from "node:fs";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
-import { FEATURE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { sh } from "../../../shared/util/command-line.ts";
@@ -105,7 +104,7 @@ async function wantedSpec(context: CliContext, resolved: ResolvedProject): Promi
     hasLimitedLogin(context),
   ]);
   const running = members.map(({ Spec }) => Spec);
-  const cluster = { level: FEATURE_LEVEL, nodes: undefined, running };
+  const cluster = { nodes: undefined, running };
   const { spec } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   const stack = project.name;
   const configFiles = configFilesOf(project);

@@ -46,7 +46,7 @@ export interface LabelValues<Value> {
   readonly examples: readonly string[];
   /**
    * Reads a stored value, and returns undefined for an invalid one. Once a release has the label,
-   * this function must not accept more than `laterValues`: put other spellings into `respell`.
+   * this function must accept no more than that release did: put other spellings into `respell`.
    */
   readonly parse: (text: string) => Value | undefined;
   /**
@@ -63,8 +63,6 @@ export interface Label<Value = unknown> extends LabelValues<Value> {
   readonly about: string;
   /** The feature level that brought the label. Without one, every node of a cluster knows it. */
   readonly level?: number;
-  /** The values that came after the label, each with its feature level. */
-  readonly laterValues?: Readonly<Record<string, number>>;
   /** Says why this service can't have the label, such as its mode. Returns undefined if it can. */
   readonly misplaced?: (spec: ServiceSpec) => string | undefined;
   /** Returns the other labels that a typed value sets, as `CRON_TZ=` sets the time zone. */
