@@ -329,7 +329,7 @@ export class LeaderWrites {
       const judged = (tx: WriteTx): R => {
         review = new Review(this.#table, yes, { now, views });
         const result = review.pass(tx, write(tx, { now, features, views, review }));
-        requireAnswers();
+        requireAnswers(tx.changes().length > 0);
         return result;
       };
       const whole = features.reduceRight(

@@ -15,7 +15,7 @@ async function inquire(
       const ask = async () => asked.push(key) && answers[key];
       return inquiry.answer({ kind, key, ask, silence: "silent" });
     }, inquiry);
-    requireAnswers();
+    requireAnswers(true);
     return result;
   };
   return { result: await withAnswers(signal, run, timeoutMs), asked };
@@ -51,6 +51,14 @@ test("after the deadline, a node counts as silent, and the others' answers stay"
     ["silent", "data", "silent"],
     ["a", "b", "c"],
   ]);
+});
+
+test("stores nothing that depends on a question which there was no time to ask", async () => {
+  let runs = 0;
+  const write = (ask) => [ask("look", "a"), runs++ > 0 && ask("look", "b")];
+  await expect(inquire({ a: NEVER }, write, { timeoutMs: 20 })).rejects.toThrow(
+    "nothing was changed",
+  );
 });
 
 test("a request that ends while it waits says that nothing was changed", async () => {

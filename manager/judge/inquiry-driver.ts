@@ -6,7 +6,7 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import type { Inquiry, Question } from "./inquiry.ts";
 
 /** Leaves a request of 20 s the time for its commit. */
-export const INQUIRY_TIMEOUT_MS = 17_000;
+const INQUIRY_TIMEOUT_MS = 17_000;
 /** An answer may lead to further questions, and the store may change between two runs. */
 const MAX_RUNS = 16;
 
@@ -16,8 +16,6 @@ interface Asked {
   answer?: { readonly value: unknown };
 }
 
-class Unanswered extends Error {}
-
 /**
  * A run goes on past an open question as if the node were silent, and so meets all others. Its
  * result and its error are then discarded.
@@ -25,42 +23,42 @@ class Unanswered extends Error {}
  */
 export async function withAnswers<R>(
   signal: AbortSignal,
-  write: (inquiry: Inquiry, requireAnswers: () => void) => Promise<R>,
+  write: (inquiry: Inquiry, requireAnswers: (hasChanges: boolean) => void) => Promise<R>,
   timeoutMs: number = INQUIRY_TIMEOUT_MS,
 ): Promise<R> {
   const asked = new Map<string, Asked>();
   const forget: Inquiry["forget"] = (isOutdated) => {
     for (const [id, { question }] of asked) if (isOutdated(question)) asked.delete(id);
   };
-  const ended = new AbortController();
   let deadline: AbortSignal | undefined;
-  try {
-    for (let run = 1; ; run++) {
-      const open = new Map<string, Question<unknown>>();
-      const isLast = run === MAX_RUNS || deadline?.aborted === true;
-      const answer = <Answer>(question: Question<Answer>): Answer => {
-        const id = `${question.kind} ${question.key}`;
-        const known = asked.get(id)?.answer;
-        if (known === undefined && !isLast) open.set(id, question);
-        return known === undefined ? question.silence : (known.value as Answer);
-      };
-      try {
-        return await write({ answer, forget }, () => {
-          if (open.size > 0) throw new Unanswered();
-        });
-      } catch (error) {
-        if (open.size === 0) throw error;
-      }
-      deadline ??= withTimeout(AbortSignal.any([signal, ended.signal]), timeoutMs);
-      await askAll(asked, open, deadline);
-      if (signal.aborted) {
-        const message = "nothing was changed: the nodes did not answer in time. Try again";
-        throw new ClusterError("UNAVAILABLE", message);
-      }
+  for (let run = 1; ; run++) {
+    const open = new Map<string, Question<unknown>>();
+    const isLate = deadline?.aborted === true;
+    const answer = <Answer>(question: Question<Answer>): Answer => {
+      const id = `${question.kind} ${question.key}`;
+      const known = asked.get(id);
+      if (known?.answer !== undefined) return known.answer.value as Answer;
+      // Only a node that was asked has been silent.
+      if (run < MAX_RUNS && !(isLate && known)) open.set(id, question);
+      return question.silence;
+    };
+    const requireAnswers = (hasChanges: boolean): void => {
+      if (open.size > 0 && (hasChanges || !isLate)) throw timeOut();
+    };
+    try {
+      return await write({ answer, forget }, requireAnswers);
+    } catch (error) {
+      if (open.size === 0 || isLate) throw error;
     }
-  } finally {
-    if (deadline !== undefined) ended.abort();
+    deadline ??= withTimeout(signal, timeoutMs);
+    await askAll(asked, open, deadline);
+    if (signal.aborted) throw timeOut();
   }
+}
+
+function timeOut(): ClusterError {
+  const silent = "the nodes did not say in time what their volumes and images hold";
+  return new ClusterError("UNAVAILABLE", `nothing was changed, because ${silent}. Try again`);
 }
 
 /** Resolves when the questions of one kind have their answers, which may make the others needless. */

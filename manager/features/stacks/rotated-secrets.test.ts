@@ -175,7 +175,7 @@ describe("a service's rollback", () => {
   test("asks before it brings back rotated data, through any client", async () => {
     const shop = await shopWithKey();
     await shop.rotate();
-    await expect(shop.goBack()).rejects.toThrow("skep with --accept rotated-secret");
+    await expect(shop.goBack()).rejects.toThrow("skep's flag --accept rotated-secret");
     await expect(shop.goBack("&guard=refuse")).rejects.toThrow(DOUBT);
     const toFirst = shop.ok("POST", "/skep/v1/services/shop_web/rollback?guard=refuse", { To: 1 });
     await expect(toFirst).rejects.toThrow(DOUBT);

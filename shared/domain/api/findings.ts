@@ -33,10 +33,8 @@ export function findingText(finding: Finding, client: ClientKind): string {
   const { Rule, Verdict, Harm, WayAhead } = finding;
   const text = WayAhead === "" ? Harm : `${Harm}. ${WayAhead}`;
   if (Verdict !== "asks") return text;
-  const yes =
-    client === "skep"
-      ? `--accept ${Rule}`
-      : `skep with --accept ${Rule}, or accept=${Rule} in the API`;
+  const flag = `--accept ${Rule}`;
+  const yes = client === "skep" ? flag : `skep's flag ${flag}, or accept=${Rule} in the API`;
   return `${text}. To go on anyway: ${yes}`;
 }
 

@@ -79,7 +79,7 @@ export async function openShop(policy?) {
         const result = reviewed(tx, asking, (own) =>
           action(JSON.parse(JSON.stringify(document)))(tx, now, own),
         );
-        requireAnswers();
+        requireAnswers(true);
         return result;
       }),
     );
