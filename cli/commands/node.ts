@@ -6,7 +6,7 @@ import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nod
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { type GuardOptions, isCareful, withGuards } from "../api/guard-driver.ts";
+import { consentOf, type GuardOptions, isCareful, withGuards } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
 import { addTasks } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -97,7 +97,10 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
   const { role, availability, labelAdd = [], labelRm = [] } = options;
   const added = parsePairs(labelAdd, "--label-add");
   // A drain loses no data, so only `--careful` refuses one that leaves a service without a task.
-  const guard = (await isCareful(context, options)) ? "refuse" : "accept";
+  // For 0.7.0: its managers know no `accept`, and let a drain pass if the query has no `guard`.
+  const consent = (await isCareful(context, options))
+    ? consentOf(context, options)
+    : { accept: "drain" };
   const { ID, Version, Spec } = await getNode(context, name);
   const Labels = { ...Spec.Labels, ...added };
   for (const key of labelRm) {
@@ -113,7 +116,7 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
   const Availability = availability ?? Spec.Availability;
   const answer = await context.api().call(`/nodes/${ID}/update`, {
     method: "POST",
-    query: { version: Version.Index, warnings: 1, guard },
+    query: { version: Version.Index, warnings: 1, ...consent },
     body: { ...Spec, Labels, Role: role ?? Spec.Role, Availability },
   });
   const edge = added[EDGE_LABEL];

@@ -1,9 +1,10 @@
 /** `skep scale` takes the names of this folder's Compose file, and `skep service scale` Docker's. */
 import type { Command } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
+import { blocks } from "../../shared/domain/api/findings.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
-import { answerOf, withGuards } from "../api/guard-driver.ts";
+import { ask, willAsk, withAnswers, withGuards } from "../api/guard-driver.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
@@ -64,11 +65,7 @@ async function scale(
   wanted: readonly Wanted[],
   options: WaitOptions,
 ): Promise<void> {
-  if (await mayStopHalfway(context, wanted)) {
-    // A terminal asks its questions when the services really change.
-    const asks = (await answerOf(context, options)) === "ask";
-    await rehearse(context, wanted, asks ? { ...options, yes: true } : options);
-  }
+  if (await mayStopHalfway(context, wanted)) await rehearse(context, wanted, options);
   for (const before of await send(context, wanted, options)) await settle(context, before, options);
 }
 
@@ -89,10 +86,15 @@ async function rehearse(
   wanted: readonly Wanted[],
   options: WaitOptions,
 ): Promise<void> {
-  await planOf(context, ({ path }) => {
+  // A terminal has one question for all services, so its plan must get past each of them.
+  const asks = await willAsk(context, options);
+  const { Findings = [] } = await planOf(context, ({ path }) => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
-    return send({ ...context, api: () => api, write() {}, note() {} }, wanted, options);
+    const quiet = { ...context, api: () => api, write() {}, note() {} };
+    return send(quiet, wanted, asks ? { ...options, yes: true } : options);
   });
+  const findings = withAnswers(context, options, Findings);
+  if (asks && findings.some(blocks)) await ask(context, findings);
 }
 
 /** Returns the services as they were before. */

@@ -1,5 +1,6 @@
 /** `skep update` decides how a service's update goes on. */
 import type { Command } from "commander";
+import { withAccept } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
 import { act, type WaitOptions, withWait } from "../waiting/service-action.ts";
 
@@ -12,7 +13,7 @@ const DECISIONS = {
 export function registerUpdate(program: Command, context: CliContext): void {
   const update = program.command("update").description("Control a service's update");
   for (const [name, help] of Object.entries(DECISIONS)) {
-    withWait(update.command(name).description(help))
+    withAccept(withWait(update.command(name).description(help)))
       .argument("<service...>")
       .action(async (names: string[], options: WaitOptions) => {
         for (const service of names) await act(context, service, `${name}-update`, options);

@@ -1,5 +1,6 @@
 /** Finds what may come next on a command line, from the commands' own declarations. */
 import type { Argument, Command, Option } from "commander";
+import { ASKING_RULES } from "../../shared/domain/gen/rules.ts";
 
 export const NAMED_KINDS = [
   "service",
@@ -68,6 +69,7 @@ export function suggest(program: Command, typed: readonly string[]): Suggestions
 /** In `--secret-add <name>`, the flag says what is named. */
 function valuesOfOption(option: Option): Suggestions {
   const [, placeholder = ""] = /<(.+)>/.exec(option.flags) ?? [];
+  if (option.long === "--accept") return { words: ASKING_RULES, kinds: [] };
   return valuesOf(`${placeholder}|${option.name().replace(/-(?:add|rm)$/, "")}`, option);
 }
 

@@ -46,6 +46,8 @@ export interface CliContext {
    */
   readonly endWithReader?: (exitCode?: number) => void;
   readonly now: () => number;
+  /** The ids of the rules in `--accept`, and of the findings that the person has accepted so far. */
+  readonly accepted?: Set<string>;
 }
 
 /** Writes a message for people to standard output, or `json` in its place. Data stay as they are. */

@@ -28,6 +28,9 @@ export function programWith(context: CliContext, commands: readonly Register[]):
       const choose = (): Choice => chooseEndpoint(root.opts<GlobalOptions>(), process.env);
       refuseWrongTarget(wordsOf(command).join(" "), process.env, choose);
     })
+    .hook("preAction", (_program, command) => {
+      for (const id of command.opts()["accept"] ?? []) context.accepted?.add(id);
+    })
     .showHelpAfterError("(see --help)")
     .addHelpText(
       "after",

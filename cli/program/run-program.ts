@@ -114,6 +114,7 @@ function contextFor(
     finishFirst,
     endWithReader,
     now: () => Date.now(),
+    accepted: new Set(),
   };
 }
 

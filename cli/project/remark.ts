@@ -1,5 +1,7 @@
 /** What a deploy has to say about one place in a Compose file. */
 
+import type { Fault } from "../api/project-rules.ts";
+
 /**
  * - `refused`: no command deploys the file. A protection that can't be applied is always refused.
  * - `lost`: the application would not be the same. `skep up` and `--strict` refuse the file;
@@ -15,6 +17,8 @@ export interface Remark {
   readonly path: readonly (string | number)[];
   /** Says why, and for `refused` and `lost` what to write instead. */
   readonly message: string;
+  /** The CLI's rule under which the remark stops a deploy, if it does. */
+  readonly rule?: Fault["rule"];
   /** True if the cluster could do it, but the login lacks the right. */
   readonly isDenied?: boolean;
   /** No node has the device yet, so a node's next report may settle the remark. */

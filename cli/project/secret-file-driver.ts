@@ -1,9 +1,8 @@
 /** Guards a command that would write a secret where the build of an image picks it up. */
 
 import { existsSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { readInputFile } from "../../shared/node/input-file.ts";
-import { shellWord } from "../../shared/util/plain-text.ts";
 import { guard } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
 import { parseIgnoreFile } from "./dockerfile.ts";
@@ -12,12 +11,9 @@ import { DEFAULT_FILES } from "./read/project-driver.ts";
 const DOCKERFILES = ["Dockerfile", "Containerfile"];
 
 export async function guardSecretFile(context: CliContext, file: string): Promise<void> {
-  const folder = buildContextOf(resolve(file));
-  if (folder === undefined) return;
-  const doubt =
-    `${file} is a secret, and a build in ${folder} could copy it into an image. ` +
-    `Keep it outside the project, like ~/${shellWord(basename(file))}, or list it in .dockerignore`;
-  await guard(context, {}, [doubt], "Write it there?");
+  const buildContext = buildContextOf(resolve(file));
+  if (buildContext === undefined) return;
+  await guard(context, {}, { secretFile: { file, buildContext } }, { question: "Write it there?" });
 }
 
 /** Returns the nearest folder above the file from which a build may take it. */

@@ -12,6 +12,7 @@ import {
 } from "../../../shared/features/access/api.ts";
 import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { withAccept } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
@@ -48,7 +49,7 @@ interface Request {
 }
 
 function withFile(command: Command): Command {
-  return command
+  return withAccept(command)
     .option("-o, --output <file>", "Where the login goes (default: NAME.dockercontext)")
     .option("--address <host>", "Where the login reaches a manager (default: the port's --name)")
     .option("--json", "Print the login's rights as JSON");

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import { withAccept } from "../../api/guard-driver.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { parseCount } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
@@ -25,7 +26,7 @@ export function registerAutoscale(program: Command, context: CliContext): void {
       context.write(renderRows(sorted.map(scaleRow), COLUMNS, sorted, options));
     },
   );
-  withWait(group.command("pin"))
+  withAccept(withWait(group.command("pin")))
     .description("Set the count, whatever the load, until `unpin`")
     .argument("<service>")
     .argument("[replicas]", "The default is the present count")
@@ -33,7 +34,7 @@ export function registerAutoscale(program: Command, context: CliContext): void {
       const body = replicas === undefined ? {} : { Replicas: parseCount(replicas, "replicas") };
       return act(context, name, "pin", options, body);
     });
-  withWait(group.command("unpin"))
+  withAccept(withWait(group.command("unpin")))
     .description("Let the count follow the load again")
     .argument("<service...>")
     .action(async (names: string[], options: WaitOptions) => {

@@ -1,4 +1,5 @@
 /** `skep backup`: writes, checks and restores a file with the cluster's state. */
+
 import { createReadStream } from "node:fs";
 import type { Command } from "commander";
 import {
@@ -6,6 +7,7 @@ import {
   type BackupFacts,
   verifyBackup,
 } from "../../../shared/node/backup-file.ts";
+import { withAccept } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, say } from "../../context/context.ts";
@@ -27,8 +29,7 @@ interface RestoreOptions {
 export function registerBackup(program: Command, context: CliContext): void {
   const backup = program.command("backup").description("Back up a cluster, and restore it");
   registerBackupTo(backup, context);
-  backup
-    .command("create")
+  withAccept(backup.command("create"))
     .description("Write the state of the running cluster to a file (mode 0600)")
     .argument("<file>", "A new file")
     .option("--force", "Overwrite an existing file")

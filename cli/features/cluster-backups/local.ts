@@ -12,6 +12,7 @@ import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { withAccept } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -59,8 +60,7 @@ export function registerLocalBackups(backup: Command, context: CliContext): void
     .description("List the backups that this manager keeps on its own disk")
     .option(...DATA_ROOT);
   withOutput(ls).action((options: SourceOptions & OutputOptions) => list(context, options));
-  backup
-    .command("export")
+  withAccept(backup.command("export"))
     .description("Write a local backup to a file for `skep backup restore` (mode 0600)")
     .argument("<name>", "A name from `skep backup ls`, or latest")
     .argument("<file>", "A new file")

@@ -13,7 +13,7 @@ import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repo
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { guarded, mayAsk } from "../../api/guard-driver.ts";
+import { guarded, mayAsk, withAccept } from "../../api/guard-driver.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
@@ -50,8 +50,7 @@ const NODES_GET_KEYS =
   "the backups of the cluster or of other stacks, but it can delete them, unless the storage forbids that";
 
 export function registerSchedule(backup: Command, context: CliContext): void {
-  backup
-    .command("schedule")
+  withAccept(backup.command("schedule"))
     .summary("Back up the state and the built images to a restic repository, by a schedule")
     .description(
       "Set, change or show the schedule that sends the cluster's state and its built images to a " +

@@ -1,12 +1,13 @@
 /** `skep plan`, `skep diff` and `skep why`. */
 import type { Command } from "commander";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import { withAccept } from "../../api/guard-driver.ts";
 import { CliError, EXIT, WouldChange } from "../../base/exit.ts";
 import { type CliContext, say, type ValuesOption, withShowValues } from "../../context/context.ts";
 import { fullTaskName } from "../../project/names/find-task.ts";
 import { planOfCommand } from "../plan/plan-driver.ts";
 import { withSizes } from "../plan/sizes-driver.ts";
-import { diffText, isService, planText, whyText } from "../plan/words.ts";
+import { diffEntries, diffText, isService, planText, whyText } from "../plan/words.ts";
 import {
   type ComposeNames,
   withComposeNames,
@@ -37,14 +38,15 @@ export function registerPlan(program: Command, context: CliContext): void {
       }
       tellChange(report, options);
     });
-  withPlanOptions(withComposeOptions(withProjectOptions(program.command("diff"))))
+  withAccept(withPlanOptions(withComposeOptions(withProjectOptions(program.command("diff")))))
     .description("Show the fields in which a Compose file differs from what runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .action(
       async (argument: string | undefined, given: DiffOptions & PlanOptions & ComposeNames) => {
         const { stack, ...options } = withComposeNames(argument, given);
-        const report = await diffOf(context, stack, options);
-        context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
+        const { report, error } = await diffOf(context, stack, options);
+        if (report) context.write(options.json ? json(diffEntries(report)) : diffText(report));
+        if (error || !report) throw error;
         tellHidden(context, report, options);
         tellChange(report, options);
       },
@@ -88,16 +90,6 @@ function tellHidden(context: CliContext, { Objects }: PlanReport, options: PlanO
 
 function tellChange({ Objects }: PlanReport, { exitCode }: PlanOptions): void {
   if (exitCode === true && Objects.length > 0) throw new WouldChange();
-}
-
-function fieldsOf(objects: PlanReport["Objects"]): readonly object[] {
-  return objects.map(({ Kind, ID, Name, Action, Changes }) => ({
-    Kind,
-    ID,
-    Name,
-    Action,
-    Changes,
-  }));
 }
 
 function json(value: unknown): string {

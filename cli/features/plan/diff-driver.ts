@@ -1,7 +1,11 @@
 /** Finds what a deploy of a Compose file would change. */
 
+import { blocks, questionError } from "../../../shared/domain/api/findings.ts";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import type { StackResult } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
+import type { GuardOptions } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -28,11 +32,15 @@ export interface DiffOptions extends ProjectOptions, SetOption, ImageOptions, Va
 const DOCKERS_WAY =
   "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
 
-/** What a way to deploy would change, or why it would fail. */
-type Attempt = { readonly notes: string } & (
-  | { readonly report: PlanReport }
-  | { readonly error: CliError }
-);
+export interface Diff {
+  /** Absent if the deploy has failed for another reason than a rule. */
+  readonly report?: PlanReport;
+  /** Why the deploy would fail, or ask. */
+  readonly error?: CliError;
+}
+
+type Attempt = Diff & { readonly notes: string };
+type Collect = NonNullable<GuardOptions["collect"]>;
 
 /**
  * `docker stack deploy` reads a file in its own way. A stack that it may have deployed is therefore
@@ -43,14 +51,14 @@ export async function diffOf(
   context: CliContext,
   stack: string | undefined,
   options: DiffOptions,
-): Promise<PlanReport> {
+): Promise<Diff> {
   let built: readonly string[] = [];
   const set = parseSetOption(options);
   const values = (name: string) => readValues(context, name, set);
-  let best = await attempt(context, async (quiet) => {
+  let best = await attempt(context, async (quiet, collect) => {
     const resolved = await resolveProject(quiet, stack, { ...options, values });
     built = builtServices(resolved, options);
-    return planOfSkep(quiet, resolved, { ...options, isNamed: stack !== undefined });
+    return planOfSkep(quiet, resolved, { ...options, isNamed: stack !== undefined, collect });
   });
   if (
     stack !== undefined &&
@@ -59,15 +67,14 @@ export async function diffOf(
   ) {
     const dockers = await attempt(context, (quiet) => planOfDocker(quiet, stack, options));
     if (sizeOf(dockers) < sizeOf(best)) {
-      if ("report" in best) context.note(`${DOCKERS_WAY}\n${diffText(best.report)}`);
+      if (best.report && !best.error) context.note(`${DOCKERS_WAY}\n${diffText(best.report)}`);
       best = dockers;
     }
   }
   if (sizeOf(best) > 0) context.note(best.notes);
   // Silence would say that a deploy changes nothing.
   else if (built.length > 0) context.note(unbuiltNote(built));
-  if ("error" in best) throw best.error;
-  return best.report;
+  return best;
 }
 
 async function mayBeDockers(
@@ -86,7 +93,7 @@ async function mayBeDockers(
   )
     return false;
   const { running } = await clusterFacts(context, stack);
-  if (running.length === 0) return "error" in skeps;
+  if (running.length === 0) return skeps.error !== undefined;
   // The conversion gives each new service this label.
   if (running.every(({ Labels }) => Labels?.[LABELS.startTimeout.name] !== undefined)) return false;
   const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history` as const;
@@ -96,45 +103,57 @@ async function mayBeDockers(
 
 async function attempt(
   context: CliContext,
-  plan: (quiet: CliContext) => Promise<PlanReport>,
+  plan: (quiet: CliContext, collect: Collect) => Promise<PlanReport>,
 ): Promise<Attempt> {
-  let notes: string = "";
+  let notes = "";
+  const collected: Finding[] = [];
+  // Past a question, the warnings would repeat its findings as accepted ones.
   const note = (text: string): void => {
-    notes = [notes, text].join("");
+    if (!collected.some(blocks)) notes += text;
+  };
+  const withFindings = (report: PlanReport): PlanReport => {
+    const all = Map.groupBy([...collected, ...(report.Findings ?? [])], ({ ID }) => ID);
+    const Objects = report.Objects.filter(({ Action }) => Action !== "none");
+    return { ...report, Objects, Findings: [...all.values()].flatMap(([first]) => first ?? []) };
   };
   try {
-    const report = await plan({ ...context, note });
-    return {
-      notes,
-      report: { ...report, Objects: report.Objects.filter(({ Action }) => Action !== "none") },
-    };
+    const collect: Collect = (findings) => collected.push(...findings);
+    const report = withFindings(await plan({ ...context, note }, collect));
+    if (!collected.some(blocks)) return { notes, report };
+    const { message, reason } = questionError(collected, "skep");
+    return { notes, report, error: new CliError(EXIT.failed, message, reason) };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
-    return { notes, error };
+    const Findings = error.reason?.findings ?? [];
+    const report = withFindings({ Objects: [], Findings, Finished: true });
+    return report.Findings?.length ? { notes, report, error } : { notes, error };
   }
 }
 
-function sizeOf(one: Attempt): number {
-  if ("error" in one) return Number.POSITIVE_INFINITY;
-  return one.report.Objects.reduce((sum, { Changes }) => sum + 1 + Changes.length, 0);
+function sizeOf({ report, error }: Attempt): number {
+  if (error || !report) return Number.POSITIVE_INFINITY;
+  return report.Objects.reduce((sum, { Changes }) => sum + 1 + Changes.length, 0);
 }
 
 async function planOfSkep(
   context: CliContext,
   resolved: ResolvedProject,
-  options: DiffOptions & { readonly isNamed: boolean },
+  options: DiffOptions & GuardOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
   const promoted = await readPromoted(context, options);
-  const deploy = ({ path }: PlanSocket): Promise<unknown> => {
+  let result: StackResult | undefined;
+  const deploy = async ({ path }: PlanSocket): Promise<void> => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
-    return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
-      ...options,
-      promoted,
-      prune: true,
-      isPlan: true,
-    });
+    const inPlan = { ...options, promoted, prune: true, isPlan: true };
+    result = await deployProject(
+      { ...context, api: () => api, interactive: false },
+      resolved,
+      inPlan,
+    );
   };
-  return await planOf(context, deploy, options);
+  const report = await planOf(context, deploy, options);
+  // The plan's own list also has the findings of the check, which has seen no digests.
+  return { ...report, Findings: result?.Findings ?? [] };
 }
 
 function planOfDocker(

@@ -16,6 +16,7 @@ import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
@@ -44,20 +45,54 @@ type Reader = Partial<Pick<CliContext, "address" | "advise">>;
 
 export function planText(given: PlanReport, reader: Reader = {}): string {
   const report = escapedTexts(given);
-  if (report.Objects.length === 0) return "Nothing would change.\n";
-  const objects = report.Objects.map((object) =>
+  const altered = (report.Findings ?? []).filter(({ Verdict }) => Verdict === "alters");
+  const others = altered.filter((one) => !report.Objects.some((object) => isAbout(one, object)));
+  const rest = diffText({ ...report, Objects: [], Findings: others });
+  if (report.Objects.length === 0) return `${rest}Nothing would change.\n`;
+  const objects = report.Objects.flatMap((object) => [
     isService(object) ? serviceText(object, reader) : objectText(object),
-  );
+    ...altered.filter((one) => isAbout(one, object)).map(findingLine),
+  ]);
   const late = "The plan stopped simulating the updates early, because they take too long.\n";
-  return `${objects.join("")}${report.Finished ? "" : late}\n${summary(report)}\n`;
+  return `${objects.join("")}${rest}${report.Finished ? "" : late}\n${summary(report)}\n`;
 }
 
-/** Only the fields. */
-export function diffText({ Objects }: PlanReport): string {
-  return escapedTexts(Objects).map(objectText).join("");
+function isAbout(finding: Finding, { Kind, Name }: PlannedObject): boolean {
+  return finding.Kind === Kind && finding.Name === Name;
 }
 
-function objectText({ Kind, Name, Action, Changes }: PlannedObject): string {
+type DiffEntry = Omit<PlannedObject, "Kind"> & {
+  readonly Kind: PlannedObject["Kind"] | Finding["Kind"];
+  readonly Findings?: readonly Finding[];
+};
+
+/** Returns the changed objects with their findings, and then the other subjects of findings. */
+export function diffEntries({ Objects, Findings = [] }: PlanReport): readonly DiffEntry[] {
+  const entries = new Map<string, DiffEntry>();
+  for (const { Kind, ID, Name, Action, Changes } of Objects)
+    entries.set(ID, { Kind, ID, Name, Action, Changes });
+  for (const finding of Findings) {
+    const { Kind, Name } = finding;
+    const key = Objects.findLast((one) => isAbout(finding, one))?.ID ?? `${Kind} ${Name}`;
+    const entry = entries.get(key) ?? { Kind, ID: "", Name, Action: "none", Changes: [] };
+    entries.set(key, { ...entry, Findings: [...(entry.Findings ?? []), finding] });
+  }
+  return [...entries.values()];
+}
+
+/** Only the fields and the findings. */
+export function diffText(report: PlanReport): string {
+  return diffEntries(escapedTexts(report))
+    .flatMap((entry) => [objectText(entry), ...(entry.Findings ?? []).map(findingLine)])
+    .join("");
+}
+
+function findingLine({ Verdict, Rule, Harm, IsAccepted }: Finding): string {
+  if (Verdict === "alters") return `  * ${Harm}\n`;
+  return `  ! ${Rule} ${IsAccepted ? "is accepted" : Verdict}: ${Harm}\n`;
+}
+
+function objectText({ Kind, Name, Action, Changes }: DiffEntry): string {
   const heading = `${MARKS[Action]} ${Kind} ${Name}\n`;
   return Action === "update" ? heading + fieldsText(Changes) : heading;
 }

@@ -10,6 +10,7 @@ import { outsideHostsText } from "../../../shared/features/previews/outside-host
 import { sh } from "../../../shared/util/command-line.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { refusalError } from "../../api/project-rules.ts";
 import { stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -152,7 +153,8 @@ function rewrite(
   if (outside.size > 0) {
     const remedy = (name: string): string =>
       `Have the file take it from a variable that \`${sh`skep env set -p ${preview.Parent} --previews ${name}`}\` overrides`;
-    throw new CliError(EXIT.failed, escapedLine(outsideHostsText(preview.Parent, outside, remedy)));
+    const text = escapedLine(outsideHostsText(preview.Parent, outside, remedy));
+    throw refusalError(text, [{ rule: "outside-host", kind: "stack", name: preview.Stack, text }]);
   }
   const { project, changes } = rewritten;
   const lines = changes.map((change) => `  ${escapedLine(change)}\n`);

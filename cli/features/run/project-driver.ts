@@ -26,7 +26,7 @@ import { awaitStack } from "../../waiting/await-stack.ts";
 import { changeLine, deployProject } from "../stacks/compose/deploy-driver.ts";
 import { askStart } from "../stacks/order-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
-import { changeServices, checkChange } from "../stop/stop-driver.ts";
+import { changeServices, checkOf } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";
 
 interface PartChoice extends ProjectChoice, GuardOptions {
@@ -65,7 +65,7 @@ export async function startDependencies(
   }
   const missing = found.flatMap((one) => (one.stored === undefined && one.key ? one.key : []));
   if (file && key && missing.length > 0) {
-    await checkChange(context, "start", { Services }, choice);
+    await guarded(context, choice, checkOf(context, "start", { Services }));
     const { Changes } = await deployPart(
       context,
       file,

@@ -1,6 +1,7 @@
 /** `skep up --rollback`: takes back a deploy whose own version has failed. */
 
 import type { CommandStart } from "../../../shared/domain/api/stack.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { postToStack } from "../../api/stack-api.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -10,6 +11,7 @@ import { isOwnFailure } from "../../waiting/own-failure.ts";
 import { describeRollback } from "./commands.ts";
 
 const DATA_STAYS = "Migrations and other changes of data are not undone.";
+const BY_HAND = "Only a rollback that you start takes a yes: see `skep stack rollback --help`.";
 
 /** Always throws, because the deploy has failed even if the version before runs again. */
 export async function undoDeploy(
@@ -24,10 +26,11 @@ export async function undoDeploy(
   if (!isOwnFailure(notUp.ending)) throw refused("no task of this deploy's version has failed");
   if (Version === undefined || began === undefined) throw refused("a manager is too old");
   const body = { Undoes: { Version, Began: began }, WithSpecs: true };
-  // Nobody has seen this rollback's doubts, so --yes does not answer them.
+  // Nobody has seen this rollback's findings, so neither --yes nor --accept answers them.
   const sent = postToStack(context, stack, "rollback", body, { guard: "refuse" });
   const back = await sent.catch((error: unknown) => {
-    if (error instanceof RefusalError) throw refused(error.message);
+    const byHand = isBecause(error, "guarded") ? `\n${BY_HAND}` : "";
+    if (error instanceof RefusalError) throw refused(`${error.message}${byHand}`);
     context.note(`${notUp.failure}\n\n`);
     throw error;
   });

@@ -1,14 +1,15 @@
 /** `skep stop`, `start` and `restart`. manager/features/stop/README.md says what they keep. */
 import type { Command } from "commander";
-import { guard, withGuards } from "../../api/guard-driver.ts";
+import { guard, questionsOf, withGuards } from "../../api/guard-driver.ts";
 import { type CliContext, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../../project/names/read-project-driver.ts";
 import { chooseServices } from "./chosen-services.ts";
-import { staleFileDoubts } from "./stale-files-driver.ts";
+import { staleFileFacts } from "./stale-files-driver.ts";
 import {
   awaitStarted,
   changeServices,
+  checkOf,
   discardOption,
   type StopOptions,
   stopAndWait,
@@ -36,8 +37,6 @@ export function registerStop(program: Command, context: CliContext): void {
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
-        if (verb !== "stop")
-          await guard(context, options, await staleFileDoubts(context, verb, services, options));
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
@@ -47,6 +46,11 @@ export function registerStop(program: Command, context: CliContext): void {
           Again: named,
           Discard: options.discardAnonVolumes === true,
         };
+        if (verb !== "stop") {
+          const facts = await staleFileFacts(context, verb, services, options);
+          const foresee = () => questionsOf(checkOf(context, verb, request));
+          await guard(context, options, facts, { foresee });
+        }
         if (verb === "stop" && waits)
           return stopAndWait(context, { services, request, guards: options, timeoutMs });
         const changed = await changeServices(context, verb, request, options);

@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { judgeFacts } from "../../api/project-rules.ts";
 import { convertProject } from "../../project/testing.ts";
-import { staleFileDoubts } from "./stale-files-driver.ts";
+import { staleFileFacts } from "./stale-files-driver.ts";
 
 test("the way to an edited secret is a deploy of the stack and the files that the restart has named", async () => {
   const folder = mkdtempSync(join(tmpdir(), "skep-stale-"));
@@ -25,7 +26,7 @@ test("the way to an edited secret is a deploy of the stack and the files that th
   const api = () => ({ call, find: async () => undefined });
   const context = { api, signal: new AbortController().signal };
   const advice = async (choice) =>
-    (await staleFileDoubts(context, "restart", services, choice)).join();
+    judgeFacts(await staleFileFacts(context, "restart", services, choice))[0].WayAhead;
   expect(await advice({ projectName: "staging", file: [file], envFile: [envFile] })).toContain(
     `\`skep up --project-name staging --file ${file} --env-file ${envFile}\` deploys`,
   );

@@ -10,6 +10,7 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { isLimited as hasLimitedLogin } from "../../api/is-limited.ts";
+import type { Facts } from "../../api/project-rules.ts";
 import { listMembers, postToStack } from "../../api/stack-api.ts";
 import { CliError } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -28,19 +29,19 @@ interface FileUse {
   readonly target: string;
 }
 
-export async function staleFileDoubts(
+export async function staleFileFacts(
   context: CliContext,
   verb: "start" | "restart",
   services: readonly ApiService[],
   choice: ProjectChoice,
-): Promise<readonly string[]> {
+): Promise<Facts> {
   const starting = services.filter(
     ({ Spec, SkepStoppedAt }) =>
       (verb === "restart" || SkepStoppedAt !== undefined) && usesOf(Spec).length > 0,
   );
   const resolved = starting.length > 0 ? await readFiles(context, choice) : undefined;
   const own = starting.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] === resolved?.project.name);
-  if (resolved === undefined || own.length === 0) return [];
+  if (resolved === undefined || own.length === 0) return {};
   const { project } = resolved;
   const spec = await wantedSpec(context, resolved);
   // Only the leader can compare a secret.
@@ -64,18 +65,15 @@ export async function staleFileDoubts(
   // Without these flags, the deploy would go to the stack that the folder names.
   const { projectName = [], file = [], envFile = [] } = choice;
   const deploy = sh`skep up --project-name ${projectName} --file ${file} --env-file ${envFile}`;
-  const doubts: string[] = [];
+  const stale = [];
   for (const { Spec: stored } of own) {
     const { Name = "" } = stored;
     const uses = usesOf(stored);
     const verdicts = await Promise.all(uses.map((use) => isStale(Name, use)));
-    const targets = uses.filter((_, at) => verdicts[at]).map(shownTarget);
-    if (targets.length === 0) continue;
-    const harm = `${Name} would ${verb} with the deployed content of ${[...new Set(targets)].join(", ")}, which differs from the project's`;
-    const keep = `To keep the old one, ${verb} ${Name} from outside the project's folder`;
-    doubts.push(`${harm}. \`${deploy}\` deploys the new content. ${keep}`);
+    const targets = [...new Set(uses.filter((_, at) => verdicts[at]).map(shownTarget))].join(", ");
+    if (targets !== "") stale.push({ service: Name, verb, targets, deploy });
   }
-  return doubts;
+  return { stale };
 }
 
 /** Returns undefined without a project that Compose can read. The choice of services has dealt with that. */

@@ -7,7 +7,7 @@ import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/tas
 import { sh } from "../../../shared/util/command-line.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
-import { type GuardOptions, guarded, mayAsk } from "../../api/guard-driver.ts";
+import { type GuardOptions, guarded, type Send } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
@@ -45,20 +45,16 @@ export async function changeServices(
   return result.Services;
 }
 
-/**
- * Throws the request's refusal, for a command that does something else first. A person who will be
- * asked about a guard is asked later, at the change itself.
- */
-export async function checkChange(
+/** Returns a request that the leader answers like the change, and that changes nothing. */
+export function checkOf(
   context: CliContext,
   verb: keyof typeof DOING,
   request: StopRequest,
-  guards: GuardOptions,
-): Promise<void> {
-  if (request.Services.length === 0) return;
-  const query = { guard: guards.yes || mayAsk(context) ? "accept" : "refuse" } as const;
+): Send<unknown> {
   const body = { ...request, Strict: true, Check: true };
-  await context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body });
+  return async (query) =>
+    body.Services.length > 0 &&
+    context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body });
 }
 
 interface Stop {

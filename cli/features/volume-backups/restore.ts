@@ -16,9 +16,17 @@ import { repositoryName } from "../../../shared/features/volume-backups/reposito
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
+import {
+  type GuardOptions,
+  guard,
+  guarded,
+  questionsOf,
+  type Send,
+  withGuards,
+} from "../../api/guard-driver.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
@@ -127,7 +135,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     const pairs = targets.map((Name, at) => ({ Name, From: sources?.[at] }));
     const volumes = await chooseSnapshots(context, pairs, options);
     const unused = from === undefined ? [] : await unusedAmong(context, targets);
-    await guardDoubts(context, [...unused, ...volumes], options);
+    await guardRestore(context, [volumes], options, unused);
     const { report, text } = await restoreTogether(context, volumes, options);
     say(context, text, options.json && report);
   });
@@ -168,23 +176,37 @@ function registerExtract(volume: Command, context: CliContext): void {
 }
 
 /** A mistyped target would become a new volume, with a copy of the data that nobody expects. */
-async function unusedAmong(context: CliContext, targets: readonly string[]): Promise<Doubted[]> {
+async function unusedAmong(context: CliContext, targets: readonly string[]): Promise<string[]> {
   const all = await context.api().call(PATH);
   const used = all.flatMap(({ Name, NodeID, Services }) => (NodeID || Services[0] ? Name : []));
-  const why = "has no home, and no service waits for it. Check its name with `skep volume ls`";
-  const unused = targets.filter((name) => !used.includes(name));
-  return unused.map((name) => ({ doubt: { text: `volume ${name} ${why}` } }));
+  return targets.filter((name) => !used.includes(name));
 }
 
-async function guardDoubts(
+async function guardRestore(
   context: CliContext,
-  volumes: readonly Doubted[],
+  groups: readonly (readonly Chosen[])[],
   options: RestoreOptions,
+  unusedVolumes: readonly string[] = [],
 ): Promise<void> {
+  const doubtfulSnapshots = groups
+    .flat()
+    .flatMap(({ Name: name, doubt: text }) =>
+      text ? { kind: "volume" as const, name, text } : [],
+    );
+  // The leader asks only about a home that is down, and a dry run takes its time.
+  const foresee = async (): Promise<readonly Finding[]> => {
+    const findings: Finding[] = [];
+    for (const group of options.homeIsOff ? groups : []) {
+      const begin = restoring(context, group, { ...options, dryRun: true });
+      findings.push(
+        ...(await questionsOf(async (query) => followMove(context, await begin(query)))),
+      );
+    }
+    return findings;
+  };
   const yes = options.yes === true || options.dryRun === true;
-  const ahead = yes || mayAsk(context) ? "" : ". To restore it anyway, add --yes";
-  const doubts = volumes.flatMap(({ doubt }) => (doubt ? `${doubt.text}${ahead}` : []));
-  await guard(context, { ...options, yes }, doubts, "Restore anyway?");
+  const facts = { unusedVolumes, doubtfulSnapshots };
+  await guard(context, { ...options, yes }, facts, { question: "Restore anyway?", foresee });
 }
 
 /** A repository may have a volume of the typed name, which the cluster does not know. */
@@ -241,9 +263,7 @@ interface Pair {
   readonly From?: string | undefined;
 }
 
-type Doubt = { readonly text: string };
-type Doubted = { readonly doubt: Doubt | undefined };
-type Chosen = SnapshotReport & Pair & Doubted;
+type Chosen = SnapshotReport & Pair & { readonly doubt: string | undefined };
 
 async function chooseSnapshots(
   context: CliContext,
@@ -265,9 +285,20 @@ async function chooseSnapshots(
     const id = ids?.[index];
     const list = await listSnapshots(context, source, options, id === "latest" ? "" : id);
     const chosen = chooseSnapshot(source, list, id, context.now());
-    Volumes.push({ ...chosen, Name, From, doubt: doubtOf(source, chosen, list) });
+    Volumes.push({ ...chosen, Name, From, doubt: doubtOf(source, chosen, list)?.text });
   }
   return Volumes;
+}
+
+function restoring(
+  context: CliContext,
+  chosen: readonly Chosen[],
+  options: RestoreOptions,
+): Send<MoveReport> {
+  const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun } = options;
+  const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
+  const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
+  return (query) => context.api().call(`${PATH}/restore`, { method: "POST", query, body });
 }
 
 /** The volumes must have one home. */
@@ -276,13 +307,9 @@ async function restoreTogether(
   chosen: readonly Chosen[],
   options: RestoreOptions,
 ): Promise<{ readonly report: MoveReport; readonly text: string }> {
-  const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun, detach } = options;
-  const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
-  const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
-  const begun = await guarded(context, options, (query) =>
-    context.api().call(`${PATH}/restore`, { method: "POST", query, body }),
-  );
-  for (const { Name, From, ID, Time } of Volumes) {
+  const { detach } = options;
+  const begun = await guarded(context, options, restoring(context, chosen, options));
+  for (const { Name, From, ID, Time } of chosen) {
     context.note(
       `${Name}: snapshot ${shortSnapshotId(ID)}${From ? ` of ${From}` : ""}, taken ${formatAgo(Time, context.now())}\n`,
     );
@@ -322,7 +349,7 @@ async function restoreStack(
     const latest = snapshot.length > 0 && { snapshot: ofHome.map(() => "latest") };
     groups.push(await chooseSnapshots(context, ofHome, { ...options, ...latest }));
   }
-  await guardDoubts(context, groups.flat(), options);
+  await guardRestore(context, groups, options);
   const reports: MoveReport[] = [];
   const restoreAll = async (): Promise<void> => {
     for (const group of groups) {

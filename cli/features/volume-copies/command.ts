@@ -2,20 +2,30 @@
 
 import type { Command } from "commander";
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
-import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   CopyReport,
   DeletionReport,
 } from "../../../shared/features/volume-copies/copy-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
+import {
+  ask,
+  type GuardOptions,
+  guard,
+  guarded,
+  questionsOf,
+  type Send,
+  willAsk,
+  withAccept,
+  withGuards,
+} from "../../api/guard-driver.ts";
+import { judgeFacts } from "../../api/project-rules.ts";
 import { COPIES, surveyCopies } from "../../api/survey.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo } from "../../base/units.ts";
-import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, gather, say, warn } from "../../context/context.ts";
 import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeName, fullVolumeNames } from "../../project/names/volume-names.ts";
@@ -25,7 +35,6 @@ const YES_HELP = "Do not ask; a script needs it to delete data that exist nowher
 const VOLUMES = "/skep/v1/volumes";
 /** Before a deletion without --yes, because only a measurement finds late writes in an old copy. */
 const THOROUGH_MS = 60_000;
-const STILL_MEASURES = "a node still measures, and may find writes that exist nowhere else";
 
 interface UseOptions extends GuardOptions {
   readonly copy?: readonly string[];
@@ -51,8 +60,7 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .option("--copy <id>", "Which of the node's copies, if it has several; can be repeated", gather)
     .option("-d, --detach", "Return at once; the change goes on in the background")
     .action((words: string[], options: UseOptions) => use(context, words, options));
-  volume
-    .command("discard")
+  withAccept(volume.command("discard"))
     .summary("Delete the old copies of a volume")
     .description("Delete a volume's old copies, or one of its copies. On a terminal it asks first.")
     .argument("<volume>")
@@ -61,8 +69,7 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .action(async (name: string, options: DeleteOptions) =>
       discard(context, await fullVolumeName(context, name), options),
     );
-  volume
-    .command("rm")
+  withAccept(volume.command("rm"))
     .alias("remove")
     .summary("Delete a volume that no service uses")
     .description(
@@ -132,32 +139,28 @@ export function copyText(copy: CopyReport, now: number): string {
   return facts.length === 0 ? what : `${what} (${facts.join(", ")})`;
 }
 
-function asks(context: CliContext, { yes }: DeleteOptions): boolean {
-  return yes !== true && mayAsk(context);
-}
-
 async function confirmDeletion(
   context: CliContext,
   name: string,
   copies: readonly CopyReport[],
+  findings: readonly Finding[],
 ): Promise<void> {
   context.note(`This deletes, of volume ${escapedLine(name)}:\n`);
   for (const copy of copies) {
     const mark = copy.Role === "current" ? ": no other copy has all of its writes" : "";
     context.note(`  ${escapedLine(copyText(copy, context.now()))}${mark}\n`);
   }
-  await confirm(context, "Delete?");
+  await ask(context, findings, "Delete?");
 }
 
-function post(
+function deletion(
   context: CliContext,
   name: string,
   action: "discard" | "copies/discard" | "remove",
-  guard: Guard,
   body?: BodyOf<`POST /skep/v1/volumes/:id/${typeof action}`>,
-): Promise<DeletionReport> {
+): Send<DeletionReport> {
   const path = `${VOLUMES}/${encodeURIComponent(name)}/${action}` as const;
-  return context.api().call(path, { method: "POST", query: { guard }, ...(body && { body }) });
+  return (query) => context.api().call(path, { method: "POST", query, ...(body && { body }) });
 }
 
 function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
@@ -167,25 +170,27 @@ function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
 
 async function discard(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
   let ids = options.copy;
-  let answer: Guard = options.yes ? "accept" : "refuse";
   const survey = options.yes ? undefined : await surveyCopies(context, name, THOROUGH_MS);
-  const unsure = survey?.IsDone === false ? [STILL_MEASURES] : [];
-  if (survey !== undefined && asks(context, options)) {
-    for (const doubt of unsure) warn(context, doubt);
+  const facts = { unmeasuredVolumes: survey?.IsDone === false ? [name] : [] };
+  if (survey !== undefined && (await willAsk(context, options))) {
     const all = survey.Volumes[0]?.Copies ?? [];
     const named = ids?.map((typed) => all.find((copy) => isNamedBy(copy, typed)));
     const old = all.filter(({ Role, State }) => Role === "old" && State !== "not yet set aside");
     const listed = named ?? old;
     // The managers say what is wrong with a request that names nothing.
     if (listed.length > 0 && listed.every((copy) => copy !== undefined)) {
-      await confirmDeletion(context, name, listed);
+      await confirmDeletion(context, name, listed, judgeFacts(facts));
       ids ??= old.map(({ ID }) => ID);
-      answer = "accept";
+      // The request names these copies, so the rule can find nothing that the list has not said.
+      if (listed.every(({ Role, IsUnique }) => IsUnique || Role === "current"))
+        context.accepted?.add("only-copy");
     }
-  } else await guard(context, options, unsure);
-  const { Copies } = await (ids === undefined
-    ? post(context, name, "discard", answer)
-    : post(context, name, "copies/discard", answer, { Copies: ids }));
+  } else await guard(context, options, facts);
+  const send =
+    ids === undefined
+      ? deletion(context, name, "discard")
+      : deletion(context, name, "copies/discard", { Copies: ids });
+  const { Copies } = await guarded(context, options, send);
   for (const copy of Copies) {
     context.write(`${escapedLine(`${copy.Node} deletes ${copy.Name}`)}\n`);
     if (copy.Name === name) await awaitDeletion(context, copy);
@@ -198,19 +203,20 @@ async function remove(
   names: readonly string[],
   options: DeleteOptions,
 ): Promise<void> {
-  const answer = options.yes || asks(context, options) ? "accept" : "refuse";
+  const asks = await willAsk(context, options);
   const removals = [];
   for (const name of new Set(names)) {
     const all = (await surveyCopies(context, name)).Volumes[0]?.Copies ?? [];
-    const check = { Node: options.node, DryRun: true };
-    const [found] = (await post(context, name, "remove", answer, check)).Copies;
+    const check = deletion(context, name, "remove", { Node: options.node, DryRun: true });
+    // A dry run names its node only once it gets past the rules.
+    const [found] = (await guarded(context, asks ? { yes: true } : options, check)).Copies;
     const isThis = ({ NodeID, Name }: CopyReport): boolean =>
       NodeID === found?.NodeID && Name === name;
-    if (asks(context, options)) await confirmDeletion(context, name, all.filter(isThis));
+    if (asks) await confirmDeletion(context, name, all.filter(isThis), await questionsOf(check));
     removals.push({ name, node: found?.NodeID, others: all.filter((one) => !isThis(one)) });
   }
   for (const { name, node, others } of removals) {
-    await deleteVolume(context, name, node, answer);
+    await deleteVolume(context, name, node, options);
     context.write(`${name}\n`);
     for (const copy of others) {
       const text = copyText({ ...copy, IsUnique: true }, context.now());
@@ -224,9 +230,9 @@ export async function deleteVolume(
   context: CliContext,
   name: string,
   Node: string | undefined,
-  answer: Guard,
+  options: GuardOptions,
 ): Promise<void> {
-  const { Copies } = await post(context, name, "remove", answer, { Node });
+  const { Copies } = await guarded(context, options, deletion(context, name, "remove", { Node }));
   for (const copy of Copies) await awaitDeletion(context, copy);
 }
 

@@ -5,7 +5,7 @@ import { devNull } from "node:os";
 import { join } from "node:path";
 import { isComposeSetting, type VariableUses } from "../../../shared/domain/api/stack-variables.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { CliError, EXIT } from "../../base/exit.ts";
+import { refusalError } from "../../api/project-rules.ts";
 import type { CliContext } from "../../context/context.ts";
 import { variablesOf } from "../convert/convert.ts";
 import { type Run, runDocker } from "../docker-driver.ts";
@@ -120,7 +120,10 @@ export function checkVariables(context: CliContext, stack: string, stored: Store
   const { faults, ignored } = stored;
   const why = `${stack} gets its variables only from the cluster`;
   if (faults.length > 0)
-    throw new CliError(EXIT.failed, [`${why}, and nothing has changed:`, ...faults].join("\n  "));
+    throw refusalError(
+      [`${why}, and nothing has changed:`, ...faults].join("\n  "),
+      faults.map((text) => ({ rule: "local-variable", kind: "variables", name: stack, text })),
+    );
   if (ignored.length > 0) context.note(`${why}, so Skep ignores ${ignored.join(", ")}.\n`);
 }
 

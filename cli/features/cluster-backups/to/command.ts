@@ -13,7 +13,7 @@ import {
 } from "../../../../shared/features/volume-backups/repository.ts";
 import { newSshKey } from "../../../../shared/node/ssh-keys.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { guarded, mayAsk } from "../../../api/guard-driver.ts";
+import { guarded, mayAsk, withAccept } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -48,7 +48,7 @@ export function registerBackupTo(backup: Command, context: CliContext): void {
       "<place>",
       "sftp:USER@HOST:/PATH, s3:https://HOST/BUCKET/PATH, or a folder of the nodes",
     );
-  withSheetFiles(command)
+  withAccept(withSheetFiles(command))
     .option("--schedule <cron>", "When the cluster's own state is backed up. Default: @hourly")
     .option("--sheet <file>", "Where to write the sheet. Default: a file in your home folder")
     .option("--without <node>", "Don't test from this node; can be repeated", gather)

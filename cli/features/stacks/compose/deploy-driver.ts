@@ -11,10 +11,10 @@ import {
 } from "../../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { isBecause } from "../../../../shared/util/error-reason.ts";
+import { type Finding, isBecause } from "../../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import { type GuardOptions, guard } from "../../../api/guard-driver.ts";
-import { CliError, EXIT } from "../../../base/exit.ts";
+import { type GuardOptions, guard, withAnswers } from "../../../api/guard-driver.ts";
+import { refusalError } from "../../../api/project-rules.ts";
 import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { type Holds, withHolds } from "../../../project/build-driver.ts";
@@ -34,7 +34,7 @@ import { checkVariables } from "../../../project/variables/reader-driver.ts";
 import { askStart } from "../order-driver.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
-import { emptiedValueDoubts } from "./emptied-values-driver.ts";
+import { emptiedValueFacts } from "./emptied-values-driver.ts";
 import {
   type Builds,
   buildableImages,
@@ -49,10 +49,10 @@ import {
 import { promotionRemarks, withPromotedImages } from "./images/promotion.ts";
 import { settleRebuilds } from "./images/rebuilds-driver.ts";
 import { loginValueRemarks } from "./login-values-driver.ts";
-import { type EarlierDeploys, mistakenStackDoubts, sourceOf } from "./mistaken-stack-driver.ts";
+import { type EarlierDeploys, mistakenStackFacts, sourceOf } from "./mistaken-stack-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
-import { fromManager, reportOn } from "./remarks-text.ts";
+import { faultsOf, fromManager, reportOn, underRule } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
 export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOptions {
@@ -98,6 +98,11 @@ interface Prepared {
     Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes" | "Variables">;
 }
 
+interface Checked extends Conversion {
+  readonly earlier: EarlierDeploys & Pick<StackResult, "LastImages">;
+  readonly findings: readonly Finding[];
+}
+
 /** Nodes report their devices every 20 s. */
 const LOOKS_FOR_DEVICES = 26;
 const LOOK_AGAIN_MS = 1_000;
@@ -123,7 +128,7 @@ export async function deployProject(
   }
 }
 
-/** Converts the project, has the manager check it, and asks the guards. Changes no service. */
+/** Converts the project, has the manager check it, and runs the CLI's rules. Changes no service. */
 async function prepare(
   context: CliContext,
   resolved: ResolvedProject,
@@ -132,11 +137,12 @@ async function prepare(
 ): Promise<Prepared> {
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
-  const { prune = false, strict = false } = options;
+  const { prune = false, strict = false, promoted } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
   // Before any file that such a value names is packed.
-  report(context, resolved, await loginValueRemarks(context, resolved, cluster), strict);
+  const ofLogins = await loginValueRemarks(context, resolved, cluster);
+  report(context, resolved, underRule("login-variable", ofLogins), strict);
   const paths = await placePaths(context, {
     stack,
     folder,
@@ -157,9 +163,11 @@ async function prepare(
   const orphans = await planPruning(resolved, paths.spec, others, prune);
   const pruning = { ...orphans.pruning, ...filesIn(resolved, orphans.names) };
   const remarks = [
-    ...[converted, paths, volumes].flatMap((step) => step.remarks),
-    ...(options.promoted ? promotionRemarks(project, options.promoted) : []),
-    ...(await externalNetworkRemarks(context, project)),
+    ...underRule("unusable-field", converted.remarks),
+    ...underRule("uncopyable-path", paths.remarks),
+    ...underRule("unusable-field", volumes.remarks),
+    ...underRule("promotion-mismatch", promoted ? promotionRemarks(project, promoted) : []),
+    ...underRule("unusable-field", await externalNetworkRemarks(context, project)),
     ...(isPart ? [] : orphans.remarks),
   ];
   // The manager would only repeat what is refused already, in the words of specs.
@@ -167,9 +175,11 @@ async function prepare(
   const checked = isRefused
     ? undefined
     : await check(context, project, paths.spec, { ...pruning, ...storage, ...variables });
-  report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
+  // The check has seen no digests, so its questions may be wrong. They only join others.
+  const foreseen = withAnswers(context, options, checked?.findings ?? []);
+  report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict, foreseen);
   const Checkout = await reading;
-  const tested = options.promoted?.Commit;
+  const tested = promoted?.Commit;
   if (tested && Checkout && tested !== Checkout.Commit)
     warn(context, `the images are of another commit than this checkout, ${commitText(Checkout)}`);
   // A part changes no service that runs, so it may read other files than the stack's deploy.
@@ -178,10 +188,12 @@ async function prepare(
   const written = isPart
     ? { ...converted.spec, Services: converted.spec.Services.filter(isNew), Configs: [] }
     : converted.spec;
-  await guard(context, options, [
-    ...(options.isNamed ? [] : await mistakenStackDoubts(resolved, options, Checkout, earlier)),
-    ...(await emptiedValueDoubts(context, resolved, written, cluster)),
-  ]);
+  const facts = {
+    stack,
+    ...(!options.isNamed && (await mistakenStackFacts(resolved, options, Checkout, earlier))),
+    ...(await emptiedValueFacts(context, resolved, written, cluster)),
+  };
+  await guard(context, options, facts, { foresee: () => foreseen });
   const { spec } = checked ?? paths;
   const request = {
     ...pruning,
@@ -302,8 +314,12 @@ async function check(
   project: Project,
   Spec: StackSpec,
   request: Prepared["request"],
-): Promise<Conversion & { readonly earlier: EarlierDeploys & Pick<StackResult, "LastImages"> }> {
-  const { Refusals, ...earlier } = await sendStack(context, project.name, {
+): Promise<Checked> {
+  const {
+    Refusals,
+    Findings: findings = [],
+    ...earlier
+  } = await sendStack(context, project.name, {
     Spec,
     ...request,
     Check: true,
@@ -311,14 +327,11 @@ async function check(
   });
   const lost = withoutRefusedLabels(project, Spec, Refusals);
   if (lost.remarks.length === 0) {
-    return {
-      spec: Spec,
-      remarks: Refusals.map((one) => fromManager(project, "refused", one)),
-      earlier,
-    };
+    const remarks = Refusals.map((one) => fromManager(project, "refused", one));
+    return { spec: Spec, remarks, earlier, findings };
   }
-  const { spec, remarks } = await check(context, project, lost.spec, request);
-  return { spec, remarks: [...lost.remarks, ...remarks], earlier };
+  const next = await check(context, project, lost.spec, request);
+  return { ...next, remarks: [...lost.remarks, ...next.remarks], earlier };
 }
 
 /** Prints the project as a file for `docker stack deploy`. Needs no cluster. */
@@ -340,13 +353,15 @@ export function printStackFile(
 
 function report(
   context: CliContext,
-  { sources }: ResolvedProject,
+  { project, sources }: ResolvedProject,
   remarks: readonly Remark[],
   isStrict: boolean,
+  leaders: readonly Finding[] = [],
 ): void {
   if (remarks.length === 0) return;
   const { notes, refusal } = reportOn(remarks, isStrict, placesIn(sources));
-  if (refusal !== undefined) throw new CliError(EXIT.failed, refusal);
+  if (refusal !== undefined)
+    throw refusalError(refusal, faultsOf(project.name, remarks, isStrict), leaders);
   context.note(notes);
 }
 

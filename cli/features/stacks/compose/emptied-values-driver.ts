@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { parseAllDocuments, visit } from "yaml";
 import type { StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
+import type { Facts, UnsetVariable } from "../../../api/project-rules.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { convert } from "../../../project/convert/convert.ts";
@@ -23,12 +24,12 @@ const pathMark = (at: number): string => `/skep-unset-${at}-`;
 const NUMBER_MARK = "64997";
 
 /** @param spec has the services that the deploy writes */
-export async function emptiedValueDoubts(
+export async function emptiedValueFacts(
   context: CliContext,
   resolved: ResolvedProject,
   spec: StackSpec,
   cluster: ClusterFacts,
-): Promise<readonly string[]> {
+): Promise<Facts> {
   const { project, warnings = "" } = resolved;
   const inline = Object.values(project.configs ?? {}).filter((one) => !one.file && !one.external);
   const configs =
@@ -59,11 +60,11 @@ export async function emptiedValueDoubts(
     return emptiedValues(running, next, { values, marks });
   };
   /** One variable whose field takes no mark must not hide the others. */
-  const search = async (names: readonly string[]): Promise<readonly string[]> => {
+  const search = async (names: readonly string[]): Promise<readonly UnsetVariable[]> => {
     const [first] = names;
     if (first === undefined) return [];
-    const doubts = await tryMarks(new Map(names.map((name, at) => [pathMark(at), name])));
-    if (doubts !== undefined) return doubts;
+    const found = await tryMarks(new Map(names.map((name, at) => [pathMark(at), name])));
+    if (found !== undefined) return found;
     if (names.length === 1) return (await tryMarks(new Map([[NUMBER_MARK, first]]))) ?? [];
     const halves = [names.slice(0, names.length / 2), names.slice(names.length / 2)];
     return (await Promise.all(halves.map(search))).flat();
@@ -74,21 +75,22 @@ export async function emptiedValueDoubts(
     .filter(([key]) => isNew(`${project.name}_${key}`))
     .flatMap(([, { environment = {} }]) => Object.entries(environment))
     .flatMap(([name, value]) => (value === null ? name : []));
-  const unset = suspects(warnings, running, next, passedOn).filter(
+  const suspected = suspects(warnings, running, next, passedOn).filter(
     (name) => !(resolved.stored?.values.has(name) ?? name in process.env),
   );
-  const doubts = await search(unset.sort());
-  return doubts.length > 0 || resolved.stored ? doubts : missingFileDoubts(resolved, running, next);
+  const unset = await search(suspected.sort());
+  if (unset.length > 0 || resolved.stored) return { unset };
+  return { missingEnvFiles: missingEnvFiles(resolved, running, next) };
 }
 
 /** Compose skips an `env_file` with `required: false` without a word, and prints no trace of it. */
-function missingFileDoubts(
+function missingEnvFiles(
   { folder, sources }: ResolvedProject,
   running: Values,
   next: Values,
-): readonly string[] {
+): Facts["missingEnvFiles"] {
   const dropped = droppedCredentials(running, next);
-  if (dropped.length === 0) return [];
+  if (dropped.length === 0) return undefined;
   const missing = new Set<string>();
   for (const document of sources.flatMap(({ text }) => [...parseAllDocuments(text)])) {
     visit(document, {
@@ -99,7 +101,5 @@ function missingFileDoubts(
       },
     });
   }
-  if (missing.size === 0) return [];
-  const harm = `${dropped.join(", ")} would be removed, and the env_file ${[...missing].join(", ")} is missing`;
-  return [`${harm}. Create that file, as an empty one if you mean that`];
+  return missing.size === 0 ? undefined : { paths: [...missing], dropped };
 }

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { judgeFacts } from "../../../api/project-rules.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { convertProject } from "../../../project/testing.ts";
-import { emptiedValueDoubts } from "./emptied-values-driver.ts";
+import { emptiedValueFacts } from "./emptied-values-driver.ts";
 
 /** Stands in for Compose: `$X` and `$X|default` are variables, and `null` passes one on. */
 function read(web, variables: Record<string, string | undefined>, content = "") {
@@ -45,9 +46,10 @@ async function doubts(
   const call = async () => running.Configs.map((Spec) => ({ Spec }));
   const context = { api: () => ({ call }), signal: new AbortController().signal };
   const cluster = { nodes: [], running: running.Services };
-  const texts = await emptiedValueDoubts(context, resolved, convertProject(project).spec, cluster);
+  const facts = await emptiedValueFacts(context, resolved, convertProject(project).spec, cluster);
+  const texts = judgeFacts(facts).map(({ Harm }) => Harm);
   expect(texts.join()).not.toContain("s3cret");
-  const found = texts.map((text) => text.replace(/ is not set.* from (.*)\. Set .*/, ": $1"));
+  const found = texts.map((text) => text.replace(/ is not set.* from (.*)/, ": $1"));
   return { found, readings };
 }
 

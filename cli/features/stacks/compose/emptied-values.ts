@@ -8,6 +8,7 @@ import {
   namesCredential,
   precedesCredential,
 } from "../../../../shared/domain/specs/credentials.ts";
+import type { UnsetVariable } from "../../../api/project-rules.ts";
 import { unsetIn } from "../../../project/read/printed.ts";
 
 interface Value {
@@ -102,12 +103,12 @@ interface Marked {
   readonly marks: ReadonlyMap<string, string>;
 }
 
-/** Returns one doubt for each variable. It quotes no value. */
+/** Returns the unset variables that do harm. The result quotes no value. */
 export function emptiedValues(
   running: Values,
   next: Values,
   { values, marks }: Marked,
-): readonly string[] {
+): readonly UnsetVariable[] {
   const anyMark = new RegExp(`(${[...marks.keys()].join("|")})`);
   const owners = new Set([...running.values()].map(({ owner }) => owner));
   const lost = [...values].flatMap(([place, { text, variable = "", owner }]) => {
@@ -134,11 +135,8 @@ export function emptiedValues(
   return [...marks].flatMap(([mark, name]) => {
     const own = lost.filter((one) => one.mark === mark);
     if (own.length === 0) return [];
-    const places = [...new Set(own.map(({ place }) => place))].join(", ");
-    const advice = own.every(({ isNew }) => isNew)
-      ? `Set it in .env or the shell, or write \${${name}:-} if it may be empty`
-      : "Set it in .env or the shell, to an empty value if you mean that";
-    return `${name} is not set, so its value would be missing from ${places}. ${advice}`;
+    const places = [...new Set(own.map(({ place }) => place))];
+    return { name, places, isNew: own.every(({ isNew }) => isNew) };
   });
 }
 

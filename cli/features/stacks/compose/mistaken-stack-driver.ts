@@ -8,15 +8,10 @@ import type {
   ProjectSource,
   StackResult,
 } from "../../../../shared/domain/api/stack.ts";
+import type { Facts } from "../../../api/project-rules.ts";
 import { isOtherRepository } from "../../../project/read/git-driver.ts";
 import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
-import { foreignStackDoubt } from "../other-repository.ts";
-import {
-  hasLostItsFolder,
-  otherFilesDoubt,
-  type Project,
-  renamedFolderDoubt,
-} from "./mistaken-stack.ts";
+import { hasLostItsFolder, otherFiles, type Project } from "./mistaken-stack.ts";
 
 export type EarlierDeploys = Pick<StackResult, "Repository" | "LastSource" | "Namesakes">;
 
@@ -44,18 +39,14 @@ export function sourceOf(
 }
 
 /** Call it only if the command has not named the stack. */
-export async function mistakenStackDoubts(
+export async function mistakenStackFacts(
   resolved: ResolvedProject,
   options: ProjectOptions,
   checkout: Checkout | undefined,
   { Repository, LastSource, Namesakes = [] }: EarlierDeploys,
-): Promise<readonly string[]> {
-  const {
-    folder,
-    project: { name: stack },
-  } = resolved;
+): Promise<Facts> {
+  const { folder } = resolved;
   const project: Project = {
-    stack,
     source: sourceOf(resolved, options),
     hasFileFlags: (options.composeFile ?? []).length > 0 || Boolean(process.env["COMPOSE_FILE"]),
     hasFile: (path) => existsSync(path) && !isLinkInto(folder, dirname(path)),
@@ -64,13 +55,14 @@ export async function mistakenStackDoubts(
     if (Source?.FolderID !== undefined && Source.FolderID === project.source.FolderID) return true;
     return !!checkout && !!theirs && !(await isOtherRepository(folder, checkout, theirs));
   };
-  const doubts: string[] = [];
-  if (Repository && (await isOtherRepository(folder, checkout, Repository)))
-    doubts.push(foreignStackDoubt(stack, Repository));
-  else if (LastSource) doubts.push(...[otherFilesDoubt(project, LastSource) ?? []].flat());
+  const isForeign = Repository && (await isOtherRepository(folder, checkout, Repository));
+  const files = isForeign ? undefined : LastSource && otherFiles(project, LastSource);
+  const namesakes: Namesake[] = [];
   for (const other of Namesakes.filter((one) => hasLostItsFolder(project, one)))
-    if (await isSameProject(other)) doubts.push(renamedFolderDoubt(stack, other));
-  return doubts.length === 0 || (await resolved.namesItself()) ? [] : doubts;
+    if (await isSameProject(other)) namesakes.push(other);
+  const isDoubtful = isForeign || files !== undefined || namesakes.length > 0;
+  if (!isDoubtful || (await resolved.namesItself())) return {};
+  return { foreignDeployer: isForeign ? Repository : undefined, otherFiles: files, namesakes };
 }
 
 function isLinkInto(folder: string, other: string): boolean {

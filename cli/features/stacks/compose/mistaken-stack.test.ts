@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { hasLostItsFolder, otherFilesDoubt } from "./mistaken-stack.ts";
-import { mistakenStackDoubts } from "./mistaken-stack-driver.ts";
+import { judgeFacts } from "../../../api/project-rules.ts";
+import { hasLostItsFolder, otherFiles } from "./mistaken-stack.ts";
+import { mistakenStackFacts } from "./mistaken-stack-driver.ts";
 
 const SOURCE = { Folder: "/srv/shop", ComposeFiles: ["compose.yaml"], EnvFiles: [".env"] };
 const project = ({ hasFileFlags = false, files = [], ...source } = {}) => ({
-  stack: "shop",
   source: { ...SOURCE, ...source },
   hasFileFlags,
   hasFile: (path: string) => files.includes(path),
@@ -18,7 +18,8 @@ test.each([
   ["one more -f", {}, { ...withFile("staging.yaml"), hasFileFlags: true }],
   ["a forgotten -f", withFile("prod.yaml"), { files: ["/srv/shop/prod.yaml"] }],
 ])("%s needs the stack's name", (_what, last, now) => {
-  expect(otherFilesDoubt(project(now), { ...SOURCE, ...last })).toMatch(/add -p shop/);
+  const facts = { stack: "shop", otherFiles: otherFiles(project(now), { ...SOURCE, ...last }) };
+  expect(judgeFacts(facts)[0].WayAhead).toMatch(/add -p shop/);
 });
 
 test.each([
@@ -29,7 +30,7 @@ test.each([
   ["a renamed file", { ComposeFiles: ["docker-compose.yml"] }, { hasFileFlags: true }],
   ["a pipe", {}, { ComposeFiles: [], hasFileFlags: true, files: ["/srv/shop/compose.yaml"] }],
 ])("%s simply deploys", (_what, last, now) => {
-  expect(otherFilesDoubt(project(now), { ...SOURCE, ...last })).toBeUndefined();
+  expect(otherFiles(project(now), { ...SOURCE, ...last })).toBeUndefined();
 });
 
 test.each([
@@ -45,8 +46,8 @@ test.each([
     hasAllSources: true,
     namesItself: async () => false,
   };
-  const doubts = await mistakenStackDoubts(resolved, {}, undefined, { LastSource: SOURCE });
-  expect(doubts).toHaveLength(count);
+  const facts = await mistakenStackFacts(resolved, {}, undefined, { LastSource: SOURCE });
+  expect(judgeFacts(facts)).toHaveLength(count);
 });
 
 const from = (Folder: string, more = {}) => ({ Source: { ...SOURCE, Folder, ...more } });

@@ -2,11 +2,10 @@
 
 import { basename, dirname, join, resolve } from "node:path";
 import type { Namesake, ProjectSource } from "../../../../shared/domain/api/stack.ts";
-import { sh } from "../../../../shared/util/command-line.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import type { Facts } from "../../../api/project-rules.ts";
 
 export interface Project {
-  readonly stack: string;
   readonly source: ProjectSource;
   /** True if flags or the shell's `COMPOSE_FILE` have chosen the Compose files. */
   readonly hasFileFlags: boolean;
@@ -14,22 +13,20 @@ export interface Project {
   readonly hasFile: (path: string) => boolean;
 }
 
-/** Returns a doubt if the stack would get the values of other files than last time. */
-export function otherFilesDoubt(project: Project, last: ProjectSource): string | undefined {
-  const { stack, source, hasFileFlags, hasFile } = project;
+/** Returns both lists if the stack would get the values of other files than last time. */
+export function otherFiles(project: Project, last: ProjectSource): Facts["otherFiles"] {
+  const { source, hasFileFlags, hasFile } = project;
   const pathsOf = (files: readonly string[]): readonly string[] =>
     files.map((file) => resolve(source.Folder, file));
-  const doubt = (kind: "EnvFiles" | "ComposeFiles"): string =>
-    `the stack ${stack} was last deployed with ${last[kind].join(", ")}, and would get the values of ${source[kind].join(", ")}. ` +
-    `It has that name only from the folder. Name another stack with -p, or add -p ${stack} if you mean this one`;
-  if (!isSame(pathsOf(last.EnvFiles), pathsOf(source.EnvFiles))) return doubt("EnvFiles");
+  const both = (kind: "EnvFiles" | "ComposeFiles") => ({ last: last[kind], now: source[kind] });
+  if (!isSame(pathsOf(last.EnvFiles), pathsOf(source.EnvFiles))) return both("EnvFiles");
   const [before, now] = [pathsOf(last.ComposeFiles), pathsOf(source.ComposeFiles)];
   const dropped = before.filter((path) => !now.includes(path));
   // A file that is gone was renamed or deleted. A pipe has no name to compare.
   if (before.length === 0 || now.length === 0 || !dropped.every(hasFile)) return undefined;
   // A new override file, or one more in the COMPOSE_FILE of `.env`, is an edit of the project.
   const isAdded = hasFileFlags && now.some((path) => !before.includes(path));
-  return dropped.length > 0 || isAdded ? doubt("ComposeFiles") : undefined;
+  return dropped.length > 0 || isAdded ? both("ComposeFiles") : undefined;
 }
 
 /**
@@ -56,12 +53,6 @@ function placesAround(here: string, folder: string): readonly string[] {
   const names = folder.split("/").filter(Boolean);
   const places = names.map((_, at) => join(here, ...names.slice(at)));
   return here === dirname(here) ? places : [...places, ...placesAround(dirname(here), folder)];
-}
-
-export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): string {
-  const harm = `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}`;
-  const keep = `Write name: ${Stack} into the file, or run \`${sh`skep up -p ${Stack}`}\``;
-  return `${harm}. ${keep}. For a second stack, add -p ${stack}`;
 }
 
 /** As Compose makes a project's name. */

@@ -4,6 +4,7 @@ import { listsNextRuns } from "../../../../shared/domain/api/next-runs.ts";
 import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
 import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import type { Fault } from "../../../api/project-rules.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { PlaceOf } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -23,7 +24,7 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   const linesOf = (some: readonly Remark[], before: string): readonly string[] => [
     ...new Set(some.map((one) => `${before}${escapedLine(lineOf(one, placeOf))}`)),
   ];
-  const refused = isStrict ? having("refused", "lost") : having("refused");
+  const refused = remarks.filter((one) => stopsDeploy(one, isStrict));
   if (refused.length > 0) {
     const under = (heading: string, some: readonly Remark[]): readonly string[] =>
       some.length === 0 ? [] : [heading, ...linesOf(some, "  ")];
@@ -48,6 +49,24 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   ];
   const lines = notes.map((line) => `${escapedLine(line)}\n`);
   return { notes: lines.join(""), refusal: undefined };
+}
+
+function stopsDeploy({ verdict }: Remark, isStrict: boolean): boolean {
+  return verdict === "refused" || (isStrict && verdict === "lost");
+}
+
+export function underRule(rule: Fault["rule"], remarks: readonly Remark[]): readonly Remark[] {
+  return remarks.map((remark) => ({ ...remark, rule }));
+}
+
+export function faultsOf(stack: string, remarks: readonly Remark[], isStrict: boolean): Fault[] {
+  return remarks.flatMap((remark): Fault | [] => {
+    const { rule, path } = remark;
+    if (rule === undefined || !stopsDeploy(remark, isStrict)) return [];
+    const text = lineOf(remark, () => undefined);
+    if (path[0] !== "services") return { rule, kind: "stack", name: stack, text };
+    return { rule, name: `${stack}_${path[1]}`, text };
+  });
 }
 
 /** Says once, with their names, what is said alike of several whole services. */

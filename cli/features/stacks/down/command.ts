@@ -5,7 +5,7 @@ import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.t
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { guard, withGuards } from "../../../api/guard-driver.ts";
+import { guard, guarded, questionsOf, withGuards } from "../../../api/guard-driver.ts";
 import { listMembers, stackPath } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -28,14 +28,13 @@ import { mayHaveVariables } from "../../../project/variables/values-driver.ts";
 import { stopOrder } from "../../stop/order.ts";
 import {
   changeServices,
-  checkChange,
+  checkOf,
   discardOption,
   readLeft,
   refuseUnseen,
   type StopOptions,
 } from "../../stop/stop-driver.ts";
 import { announceRemoval } from "../order-driver.ts";
-import { foreignStackDoubt } from "../other-repository.ts";
 import { removeStack } from "../remove-stack.ts";
 import { deleteVolumes, readStackVolumes, spareForeign } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
@@ -146,14 +145,16 @@ async function down(
   let listed = await read();
   const foreign = exists ? listed.Repository : undefined;
   const guards = { careful, yes };
-  if (foreign) await guard(context, guards, [foreignStackDoubt(stack, foreign)]);
   const discards = (deletes && !foreign) || discardAnonVolumes === true;
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   const stop = { Services: order.flat(), Before: "down", Discard: discards } as const;
+  const check = checkOf(context, "stop", stop);
+  const foresee = () => questionsOf(check);
+  await guard(context, guards, { stack, foreignDeployer: foreign }, { foresee });
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
   const hasVariables = await mayHaveVariables(context, stack);
   if (!yes && (exists || doomed.length > 0 || (deletes && hasVariables))) {
-    await checkChange(context, "stop", stop, guards);
+    await guarded(context, guards, check);
     const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;
     const variables =
       deletes && hasVariables ? `The variables of ${stack} go with its last volume.\n` : "";
@@ -172,7 +173,7 @@ async function down(
     await announceRemoval(context, stack);
     context.note(`There is no stack ${escapedLine(stack)}. \`skep stack ls\` lists the stacks.\n`);
   }
-  const spared = await deleteVolumes(context, doomed);
+  const spared = await deleteVolumes(context, doomed, yes);
   const kept = [...listed.Volumes.filter((one) => !doomed.includes(one)), ...spared];
   say(context, keptText(kept, deletes));
   if (deletes) refuseLeftovers({ ...listed, Volumes: kept });

@@ -8,6 +8,7 @@ import type {
 } from "../../../../shared/domain/api/stack-volumes.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
+import { otherRepository } from "../../../api/project-rules.ts";
 import { stackPath } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -19,7 +20,6 @@ import { isInCheckout, isOtherRepository, readCheckout } from "../../../project/
 import type { Project } from "../../../project/read/model.ts";
 import { resolveProject } from "../../../project/read/project-driver.ts";
 import { deleteVolume } from "../../volume-copies/command.ts";
-import { otherRepository } from "../other-repository.ts";
 import { volumeText } from "./words.ts";
 
 const POLL_MS = 50;
@@ -108,12 +108,15 @@ function declaredBy(project: Project): StackVolumesRequest {
 export async function deleteVolumes(
   context: CliContext,
   volumes: readonly StackVolume[],
+  yes: boolean,
 ): Promise<readonly StackVolume[]> {
+  // The command's question has named each volume and its node, and so has each request.
+  const agreed = { ...context, accepted: new Set(["only-copy"]) };
   const kept: StackVolume[] = [];
   for (const volume of volumes) {
     context.signal.throwIfAborted();
     try {
-      await deleteVolume(context, volume.Name, volume.NodeID, "accept");
+      await deleteVolume(agreed, volume.Name, volume.NodeID, { yes });
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;

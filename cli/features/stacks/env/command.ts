@@ -118,9 +118,7 @@ async function remove(
 async function removeAll(context: CliContext, options: ChangeOptions): Promise<void> {
   const stack = await chosenStack(context, options);
   await readVariables(context, { projectName: stack }, "variables");
-  const save = sh`skep env export -p ${stack}`;
-  const harm = `the cluster may have the only copy of the variables of ${stack}`;
-  await guard(context, options, [`${harm}. Save them with \`${save}\`, and add --yes`]);
+  await guard(context, options, { stack, removesVariables: true });
   const path = stackPath(stack, "variables");
   const { Removed } = await context.api().call(path, { method: "DELETE" });
   say(context, `Removed ${countOf(Removed)} from ${stack}. Its next deploy reads .env again.\n`);

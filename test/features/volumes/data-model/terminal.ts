@@ -76,6 +76,7 @@ export class Terminal {
       },
       finishFirst: () => {},
       now: () => cluster.clock.now(),
+      accepted: new Set(),
     };
   }
 
@@ -166,6 +167,7 @@ export class Terminal {
     performance.now = () => clock.now();
     this.#printed = { stdout: "", text: "" };
     this.#interrupt = new AbortController();
+    this.#context.accepted.clear();
     const ctrlC = clock.after(CTRL_C_MS, () => this.#interrupt.abort());
     try {
       await this.#cluster.during(command(this.#context));
