@@ -1,11 +1,10 @@
 import { PassThrough } from "node:stream";
 import type { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { questionError } from "../../shared/domain/api/findings.ts";
 import { EXIT, RefusalError } from "../base/exit.ts";
 import { suggest } from "../completion/suggest.ts";
 import { programFor } from "../program/program.ts";
-import { guard, guarded } from "./guard-driver.ts";
+import { guard, guarded, lacksYes } from "./guard-driver.ts";
 import { judgeFacts } from "./project-rules.ts";
 
 const UNUSED = { unusedVolumes: ["dtaa"] };
@@ -78,7 +77,7 @@ function person(...answers: string[]) {
     if (text.startsWith("warning")) return shown.push(/^warning: ([^.\n]*)/.exec(text)[1]);
     questions.push(shown);
     shown = [];
-    terminal.write(`${answers.shift()}\n`);
+    setImmediate(() => terminal.write(`${answers.shift()}\n`));
   };
   return { questions, context: { interactive: true, accepted: new Set(), rawNote, note() {} } };
 }
@@ -89,7 +88,7 @@ function leader(...lists) {
     const found = lists.length > 1 ? lists.shift() : lists[0];
     const findings = found.map((one) => ({ ...one, IsAccepted: accept.includes(one.ID) }));
     if (guard === "accept" || findings.every(({ IsAccepted }) => IsAccepted)) return "done";
-    const { message, reason } = questionError(findings, "skep");
+    const { message, reason } = lacksYes(findings);
     throw new RefusalError(EXIT.failed, message, reason);
   });
 }

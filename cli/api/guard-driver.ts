@@ -150,8 +150,14 @@ export async function guard(
   }
   const findings = [...own, ...withAnswers(context, options, await foresee())];
   if (await willAsk(context, options)) return ask(context, findings, question);
-  const { message, reason } = questionError(findings, "skep");
+  const { message, reason } = lacksYes(findings);
   throw new CliError(EXIT.failed, refusalFor(context, options, message), reason);
+}
+
+export function lacksYes(findings: readonly Finding[]): CliError {
+  const texts = findings.filter(blocks).map((one) => findingText(one, "skep"));
+  const { message, reason } = questionError(texts, findings);
+  return new CliError(EXIT.failed, message, reason);
 }
 
 /** Returns the findings for which the leader refuses a request that changes nothing. */

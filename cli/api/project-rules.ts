@@ -122,7 +122,7 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
     id: "all-variables",
     protects: "a stack's variables",
     finds: "remove all variables of a stack, which may have no other copy",
-    instead: "remove them by name",
+    instead: "none: save them with `skep env export`, and accept",
     check: ({ stack = "", removesVariables }) =>
       (removesVariables ? [stack] : []).map((name) => ({
         kind: "variables",

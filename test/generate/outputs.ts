@@ -3,6 +3,7 @@ import { renderLabelNames, renderLabelsReference } from "./labels.ts";
 import { renderOpenApi } from "./openapi/document.ts";
 import { renderRouteTable } from "./route-table.ts";
 import { renderRoutesReference } from "./routes-reference.ts";
+import { renderRuleIds, renderRulesReference } from "./rules.ts";
 import { renderSkepdReference } from "./skepd-reference.ts";
 import { renderSpecReference } from "./spec-reference.ts";
 import { renderTypesReference } from "./types-reference.ts";
@@ -24,6 +25,8 @@ export const OUTPUTS: readonly Output[] = [
   { file: "docs/reference/spec.md", render: renderSpecReference },
   { file: "shared/domain/gen/labels.ts", render: renderLabelNames },
   { file: "docs/reference/labels.md", render: renderLabelsReference },
+  { file: "shared/domain/gen/rules.ts", render: renderRuleIds },
+  { file: "docs/reference/rules.md", render: renderRulesReference },
   // The CLI imports files of shared/gen, so it is loaded after they are written.
   {
     file: "docs/reference/skep.md",

@@ -1,11 +1,10 @@
 /** Finds what a deploy of a Compose file would change. */
 
-import { blocks, questionError } from "../../../shared/domain/api/findings.ts";
+import { blocks } from "../../../shared/domain/api/findings.ts";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
-import type { StackResult } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { Finding } from "../../../shared/util/error-reason.ts";
-import type { GuardOptions } from "../../api/guard-driver.ts";
+import { type GuardOptions, lacksYes } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -119,9 +118,7 @@ async function attempt(
   try {
     const collect: Collect = (findings) => collected.push(...findings);
     const report = withFindings(await plan({ ...context, note }, collect));
-    if (!collected.some(blocks)) return { notes, report };
-    const { message, reason } = questionError(collected, "skep");
-    return { notes, report, error: new CliError(EXIT.failed, message, reason) };
+    return { notes, report, ...(collected.some(blocks) && { error: lacksYes(collected) }) };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
     const Findings = error.reason?.findings ?? [];
@@ -141,19 +138,16 @@ async function planOfSkep(
   options: DiffOptions & GuardOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
   const promoted = await readPromoted(context, options);
-  let result: StackResult | undefined;
-  const deploy = async ({ path }: PlanSocket): Promise<void> => {
+  const deploy = ({ path }: PlanSocket): Promise<unknown> => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
-    const inPlan = { ...options, promoted, prune: true, isPlan: true };
-    result = await deployProject(
-      { ...context, api: () => api, interactive: false },
-      resolved,
-      inPlan,
-    );
+    return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
+      ...options,
+      promoted,
+      prune: true,
+      isPlan: true,
+    });
   };
-  const report = await planOf(context, deploy, options);
-  // The plan's own list also has the findings of the check, which has seen no digests.
-  return { ...report, Findings: result?.Findings ?? [] };
+  return await planOf(context, deploy, options);
 }
 
 function planOfDocker(
