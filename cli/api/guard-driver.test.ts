@@ -1,6 +1,6 @@
-import { PassThrough } from "node:stream";
 import type { Command } from "commander";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { onTerminal, person } from "../../test/lib/person.ts";
 import { EXIT, RefusalError } from "../base/exit.ts";
 import { suggest } from "../completion/suggest.ts";
 import { programFor } from "../program/program.ts";
@@ -10,17 +10,6 @@ import { judgeFacts } from "./project-rules.ts";
 const UNUSED = { unusedVolumes: ["dtaa"] };
 const HARM = "volume dtaa has no home, and no service waits for it";
 const TEXT = `${HARM}. Check its name with \`skep volume ls\`. To go on anyway: --accept unused-volume`;
-
-function onTerminal(CI: string) {
-  const terminal = Object.assign(new PassThrough(), { isTTY: true });
-  const stdin = vi.spyOn(process, "stdin", "get").mockReturnValue(terminal);
-  vi.stubEnv("CI", CI);
-  onTestFinished(() => {
-    stdin.mockRestore();
-    vi.unstubAllEnvs();
-  });
-  return terminal;
-}
 
 test.each(["", "0", "false"])("a quiet command shows what it asks about (CI=%s)", async (CI) => {
   const terminal = onTerminal(CI);
@@ -68,19 +57,7 @@ const finding = (digit: number) => ({
   WayAhead: "",
 });
 
-/** Types the answers one by one, and keeps the warnings that each question has shown. */
-function person(...answers: string[]) {
-  const terminal = onTerminal("");
-  const questions = [];
-  let shown = [];
-  const rawNote = (text: string) => {
-    if (text.startsWith("warning")) return shown.push(/^warning: ([^.\n]*)/.exec(text)[1]);
-    questions.push(shown);
-    shown = [];
-    setImmediate(() => terminal.write(`${answers.shift()}\n`));
-  };
-  return { questions, context: { interactive: true, accepted: new Set(), rawNote, note() {} } };
-}
+const shown = (digit: number) => `harm ${digit}. To go on anyway: --accept left-data`;
 
 /** Finds the next list at each request, and the last one from then on. */
 function leader(...lists) {
@@ -98,7 +75,7 @@ test("a terminal is asked again, about all findings, when another has appeared",
   const [first, second] = [finding(1), finding(2)];
   const send = leader([first], [first, second]);
   expect(await guarded(context, {}, send)).toBe("done");
-  expect(questions).toEqual([["harm 1"], ["harm 1", "harm 2"]]);
+  expect(questions).toEqual([[shown(1)], [shown(1), shown(2)]]);
   expect(send.mock.calls.flat()).toEqual([
     { guard: "refuse" },
     { guard: "refuse", accept: first.ID },
@@ -119,7 +96,7 @@ test("one question has the CLI's findings and the leader's, and no later step re
     await guard(context, {}, UNUSED, { foresee: () => checked });
     expect(await guarded(context, {}, leader([finding(1)]))).toBe("done");
   }
-  expect(questions).toEqual([[HARM, "harm 1"]]);
+  expect(questions).toEqual([[TEXT, shown(1)]]);
 });
 
 test("what a check foresees asks nothing by itself, and is not accepted unseen", async () => {

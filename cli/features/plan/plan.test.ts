@@ -125,3 +125,12 @@ Plan: 1 to change; tasks: 1 to replace, 1 that would not run. Nothing was change
     expect(planText({ Objects: [], Finished: true })).toBe("Nothing would change.\n");
   });
 });
+
+test("a plan lists what Skep alters, and leaves the other findings to the command", () => {
+  const finding = (Verdict: string, Name: string) => ({ Verdict, Kind: "network", Name, Harm: Verdict });
+  const Objects = [{ Kind: "network", ID: "n", Name: "new", Action: "create", Changes: [] }];
+  const Findings = [finding("alters", "new"), finding("asks", "new"), finding("alters", "old")];
+  expect(planText({ Objects, Findings, Finished: true })).toMatch(
+    /^\+ network new\n {2}\* alters\n {2}network old\n {2}\* alters\n\nPlan: 1 to create/,
+  );
+});
