@@ -29,7 +29,10 @@ function tableOf(rules: readonly Rule<never>[]): string {
       clients === undefined ? finds : `${finds}. ${clients}`,
       instead,
     ]);
-  return table(["rule", "verdict", "protects", "the change would", "the way ahead without a yes"], rows);
+  return table(
+    ["rule", "verdict", "protects", "the change would", "the way ahead without a yes"],
+    rows,
+  );
 }
 
 export function renderRulesReference(): string {

@@ -29,5 +29,8 @@ export function person(...answers: string[]) {
     shown = [];
     queueMicrotask(() => terminal.write(`${answers.shift() ?? "n"}\n`));
   };
-  return { questions, context: { interactive: true, accepted: new Set<string>(), rawNote, note: rawNote } };
+  return {
+    questions,
+    context: { interactive: true, accepted: new Set<string>(), rawNote, note: rawNote },
+  };
 }

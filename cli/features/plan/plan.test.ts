@@ -127,7 +127,12 @@ Plan: 1 to change; tasks: 1 to replace, 1 that would not run. Nothing was change
 });
 
 test("a plan lists what Skep alters, and leaves the other findings to the command", () => {
-  const finding = (Verdict: string, Name: string) => ({ Verdict, Kind: "network", Name, Harm: Verdict });
+  const finding = (Verdict: string, Name: string) => ({
+    Verdict,
+    Kind: "network",
+    Name,
+    Harm: Verdict,
+  });
   const Objects = [{ Kind: "network", ID: "n", Name: "new", Action: "create", Changes: [] }];
   const Findings = [finding("alters", "new"), finding("asks", "new"), finding("alters", "old")];
   expect(planText({ Objects, Findings, Finished: true })).toMatch(

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { programFor } from "../../../cli/program/program.ts";
-import { shopForTest } from "../../../manager/features/stacks/testing.ts";
 import { PlanThreads } from "../../../manager/features/plan/plans-driver.ts";
+import { shopForTest } from "../../../manager/features/stacks/testing.ts";
 import { createGateway } from "../../../manager/gateway/gateway-server.ts";
 import { asSkepdByDefault } from "../../../manager/gateway/testing/default-caller.ts";
 import { NODE_ID } from "../../../manager/gateway/testing/gateway.ts";
@@ -18,10 +18,16 @@ import { person } from "../../lib/person.ts";
 
 const IMAGE = "app:1@sha256:".padEnd(77, "1");
 const SOCKET = "/var/run/docker.sock";
-const READS_SOCKET = { volumes: [{ type: "bind", source: SOCKET, target: SOCKET, read_only: true }] };
+const READS_SOCKET = {
+  volumes: [{ type: "bind", source: SOCKET, target: SOCKET, read_only: true }],
+};
 const LOSES_PASSWORD = { env_file: [{ path: "gone.env", required: false }] };
 /** What skepd answers without its manager. */
-const OF_SKEPD = { "/info": { Swarm: { NodeID: NODE_ID } }, "/volumes": { Volumes: [] }, "/skep/v1/path": { Kind: "other" } };
+const OF_SKEPD = {
+  "/info": { Swarm: { NodeID: NODE_ID } },
+  "/volumes": { Volumes: [] },
+  "/skep/v1/path": { Kind: "other" },
+};
 
 async function shopWithCli() {
   const shop = await shopForTest(FEATURES);
@@ -46,7 +52,9 @@ async function shopWithCli() {
     const volumes = { data: { name: "shop_data" } };
     const written = { name: "shop", services: Object.fromEntries(services), volumes };
     // Compose prints no trace of a missing env_file.
-    const printed = JSON.stringify(written, (key, value) => (key === "env_file" ? undefined : value));
+    const printed = JSON.stringify(written, (key, value) =>
+      key === "env_file" ? undefined : value,
+    );
     const file = join(fakeCompose(JSON.parse(printed)), "compose.yaml");
     writeFileSync(file, JSON.stringify(written));
     let stdout = "";
@@ -116,7 +124,9 @@ describe("a diff", () => {
     const { skep } = await shopWithCli();
     const { stdout, exitCode, message } = await skep("diff --exit-code", BOTH);
     expect([exitCode, rulesIn([message])]).toEqual([1, ["missing-env-file", "read-only-socket"]]);
-    expect(stdout).toMatch(/^~ service shop_web\n(?: .*\n)*? +Env\.PASSWORD +\[hidden\] → \(none\)/);
+    expect(stdout).toMatch(
+      /^~ service shop_web\n(?: .*\n)*? +Env\.PASSWORD +\[hidden\] → \(none\)/,
+    );
     expect(stdout).toMatch(/^ {2}! read-only-socket asks: /m);
     expect(stdout).toMatch(/^ {2}variables shop\n {2}! missing-env-file asks: /m);
     expect(findingsIn((await skep("diff --json", BOTH)).stdout)).toEqual([
@@ -128,7 +138,7 @@ describe("a diff", () => {
   test("lists what Skep would alter, and succeeds", async () => {
     const { skep } = await shopWithCli();
     const volumes = [{ type: "volume", source: "data", target: "/data" }];
-    const deploy = { update_config: { order: "start-first" } };
+    const deploy = { labels: { "skep.volume": "follow" }, update_config: { order: "start-first" } };
     const file = { web: { environment: { PASSWORD: "a" }, volumes, deploy } };
     expect(await skep("diff", file)).toMatchObject({
       exitCode: 0,

@@ -38,11 +38,16 @@ test("scaling several services asks once, before the first changes", async () =>
   const operator = await played(create("one"), create("two"));
   const { terminal, cluster } = operator;
   // A plan and its socket take real time.
-  terminal.skepd = { call: (path, options) => cluster.holdClock(terminal.callManager(path, options)) };
+  terminal.skepd = {
+    call: (path, options) => cluster.holdClock(terminal.callManager(path, options)),
+  };
   terminal.api.forward = async (url, { method, body }) => {
     const sent = { method, body: body.length > 0 ? JSON.parse(body) : undefined };
     const answer = Readable.from([JSON.stringify(await terminal.api.call(url, sent))]);
-    return Object.assign(answer, { headers: { "content-type": "application/json" }, statusCode: 200 });
+    return Object.assign(answer, {
+      headers: { "content-type": "application/json" },
+      statusCode: 200,
+    });
   };
   const before = operator.cluster.store.view((tx) => tx.by("service", "name", "one")[0].spec);
   expect(await answering(operator, "service scale -d one=2 two=2", "n")).toEqual([
@@ -71,14 +76,21 @@ test("`volume discard` asks again if it has listed an only copy as a spare one",
         key === "IsUnique" ? false : value,
       ),
   };
-  expect(await answering(operator, "volume discard data", "y", "n")).toEqual([1, [], ["only-copy"]]);
+  expect(await answering(operator, "volume discard data", "y", "n")).toEqual([
+    1,
+    [],
+    ["only-copy"],
+  ]);
 });
 
 test("`down --volumes` deletes the volumes that its one question has listed", async () => {
   const label = "com.docker.stack.namespace=blog";
   const mount = `src=blog_data,dst=/data,volume-label=${label}`;
-  const operator = await played(`service create -d --name blog_db --label ${label} --mount ${mount} app`);
-  const volumes = () => operator.cluster.hosts.flatMap(({ machine }) => [...machine.engineVolumes.keys()]);
+  const operator = await played(
+    `service create -d --name blog_db --label ${label} --mount ${mount} app`,
+  );
+  const volumes = () =>
+    operator.cluster.hosts.flatMap(({ machine }) => [...machine.engineVolumes.keys()]);
   expect(volumes()).toContain("blog_data");
   expect(await answering(operator, "down --volumes -p blog", "y")).toEqual([0, []]);
   expect(volumes()).toEqual(["data"]);

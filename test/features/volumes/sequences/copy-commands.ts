@@ -61,7 +61,10 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
   // A container can read an old copy, and what it writes there is in no other copy.
   const [old = ""] = (await second.engine("volume", "ls", "-q")).split("\n").sort();
   await second.engine("run", "--rm", "-v", `${old}:/a`, BUSYBOX_IMAGE, "cp", "/a/first", "/a/late");
-  assert.match(await refused(stage.skep("volume", "discard", "rows")), /no other copy has.*--yes/);
+  assert.match(
+    await refused(stage.skep("volume", "discard", "rows")),
+    /no other copy has.*--accept only-copy/,
+  );
   const asked = await onTerminal(stage, "n", "volume discard rows");
   assert.match(asked, /old \w+ on host-2 .*exist nowhere else.*nothing was changed/s);
   assert.doesNotMatch(await onTerminal(stage, "y", "volume discard wal"), /nowhere else/);
@@ -81,13 +84,19 @@ async function play(stage: Stage, engine: EngineName): Promise<void> {
     /a container mounts volume rows/.test(await refused(remove())),
   );
   await second.engine("rm", "holder");
-  assert.match(await refused(stage.skep("volume", "rm", "rows")), /no other copy has.*--yes/);
+  assert.match(
+    await refused(stage.skep("volume", "rm", "rows")),
+    /no other copy has.*--accept only-copy/,
+  );
   assert.match(await ok(remove()), /a copy of rows stays: old \w+ on host-3/);
   assert.deepEqual([await volumesOn(second), await volumesOn(third)], ["wal", "rows.old wal.old"]);
 
   await third.engine("volume", "create", "homeless");
   await ok(stage.skep("volume", "rm", "homeless"));
-  assert.match(await refused(stage.skep("volume", "discard", "rows")), /no other copy has.*--yes/);
+  assert.match(
+    await refused(stage.skep("volume", "discard", "rows")),
+    /no other copy has.*--accept only-copy/,
+  );
   await ok(stage.skep("volume", "discard", "--yes", "rows"));
   await hasVolumes(third, "wal.old");
 }

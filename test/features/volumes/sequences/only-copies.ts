@@ -116,7 +116,10 @@ export const ONLY_COPIES: Sequences = {
       await stage.exec("db", "echo 1 >/data/row");
       await ok(stage.skep("volume", "backup", "rows"));
       await stage.exec("db", "echo 2 >/data/row");
-      assert.match(await refused(stage.skep("volume", "restore", "rows")), /may not fit.*--yes/);
+      assert.match(
+        await refused(stage.skep("volume", "restore", "rows")),
+        /may not fit.*--accept doubtful-snapshot/,
+      );
       assert.equal(await stage.exec("db", "cat /data/row"), "2");
       await ok(stage.skep("volume", "restore", "--yes", "rows"));
       assert.equal(await stage.exec("db", "cat /data/row"), "1");
