@@ -116,7 +116,9 @@ describe("in a script", () => {
     const before = [volumesOf(operator), tasks()];
     const refusal = await operator.type(`skep ${name} ${words}`);
     expect(refusal.exitCode).not.toBe(0);
-    expect(refusal.text).toMatch(/--yes|--accept only-copy|--discard-anon-volumes/);
+    expect(refusal.text).toMatch(
+      /--yes|--accept (?:only-copy|doubtful-snapshot)|--discard-anon-volumes/,
+    );
     await operator.sleep(5);
     expect([volumesOf(operator), tasks()]).toEqual(before);
     const { exitCode, text } = await operator.type(`skep ${name} ${yes} ${words}`);
