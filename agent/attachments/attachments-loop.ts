@@ -190,12 +190,13 @@ export class Attachments {
   }
 
   #of(taskId: TaskId): Known {
-    let known = this.#known.get(taskId);
-    if (known === undefined) {
-      known = { pending: false, seen: false, missingSince: undefined, startedAs: "", beside: "" };
-      this.#known.set(taskId, known);
-    }
-    return known;
+    return this.#known.getOrInsertComputed(taskId, () => ({
+      pending: false,
+      seen: false,
+      missingSince: undefined,
+      startedAs: "",
+      beside: "",
+    }));
   }
 
   overlay(nameOrId: string): OverlayNetwork | undefined {

@@ -36,9 +36,7 @@ const read = new WeakMap<IncomingMessage, Promise<Uint8Array>>();
 
 /** Reads the body once; later calls get the same bytes. */
 export function readBody(incoming: IncomingMessage): Promise<Uint8Array> {
-  const body = read.get(incoming) ?? receiveBody(incoming);
-  read.set(incoming, body);
-  return body;
+  return read.getOrInsertComputed(incoming, () => receiveBody(incoming));
 }
 
 /** Replaces the body that `readBody` returns. */

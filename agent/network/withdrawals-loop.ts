@@ -35,8 +35,6 @@ export class Withdrawals {
   }
 
   #of(taskId: TaskId): AbortController {
-    const task = this.#tasks.get(taskId) ?? new AbortController();
-    this.#tasks.set(taskId, task);
-    return task;
+    return this.#tasks.getOrInsertComputed(taskId, () => new AbortController());
   }
 }

@@ -182,7 +182,7 @@ export class TaskStreamClient {
   }
 
   #lineTo(address: string, key: string): Line {
-    const line = this.#lines.get(key) ?? {
+    const line = this.#lines.getOrInsertComputed(key, () => ({
       channel: new GrpcChannel({
         address,
         credentials: this.#options.identity.channelCredentials(),
@@ -192,8 +192,7 @@ export class TaskStreamClient {
       calls: 0,
       isSilent: false,
       idle: undefined,
-    };
-    this.#lines.set(key, line);
+    }));
     line.idle?.cancel();
     line.calls++;
     return line;

@@ -85,8 +85,7 @@ export class NetworkHosts {
   }
 
   countTask(nodeId: NodeId, networkId: NetworkId, by: 1 | -1, replicas: number): void {
-    const networks = this.#tasks.get(nodeId) ?? new Map<NetworkId, number>();
-    this.#tasks.set(nodeId, networks);
+    const networks = this.#tasks.getOrInsertComputed(nodeId, () => new Map<NetworkId, number>());
     if (tally(networks, networkId, by) > 1) return;
     this.touchNode(nodeId);
     if (by < 0 || !this.nodes.get(nodeId)?.description?.networkHost) return;
@@ -118,13 +117,9 @@ export class NetworkHosts {
 
   #add(node: Node): void {
     const networkHost = NetworkHosts.networkHostOf(node);
-    const members = this.#members.get(networkHost);
-    if (members === undefined) this.#members.set(networkHost, new Set([node.id]));
-    else members.add(node.id);
+    this.#members.getOrInsertComputed(networkHost, () => new Set()).add(node.id);
     for (const key of keysOf(node)) {
-      const claim = this.#claims.get(key);
-      if (claim === undefined) this.#claims.set(key, new Set([node.id]));
-      else claim.add(node.id);
+      this.#claims.getOrInsertComputed(key, () => new Set()).add(node.id);
     }
     for (const { networkId } of attachmentsOf(node)) this.#count(networkId, networkHost, 1);
   }
@@ -144,8 +139,10 @@ export class NetworkHosts {
   }
 
   #count(networkId: NetworkId, networkHost: string, by: 1 | -1): void {
-    const networkHosts = this.#attached.get(networkId) ?? new Map<string, number>();
-    this.#attached.set(networkId, networkHosts);
+    const networkHosts = this.#attached.getOrInsertComputed(
+      networkId,
+      () => new Map<string, number>(),
+    );
     tally(networkHosts, networkHost, by);
     if (networkHosts.size === 0) this.#attached.delete(networkId);
   }

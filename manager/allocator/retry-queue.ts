@@ -95,8 +95,6 @@ export class RetryQueue<Key> {
     this.leave(key);
     if (missing === undefined) return;
     this.#missing.set(key, missing);
-    const queue = this.#queues.get(missing);
-    if (queue === undefined) this.#queues.set(missing, new Set([key]));
-    else queue.add(key);
+    this.#queues.getOrInsertComputed(missing, () => new Set()).add(key);
   }
 }

@@ -171,8 +171,10 @@ export class OrchestratorView {
 
   /** The service's view, which is about to change. */
   #open(id: ServiceId): ServiceView {
-    const view = this.services.get(id) ?? new ServiceView(id, (service) => this.isAwaited(service));
-    this.services.set(id, view);
+    const view = this.services.getOrInsertComputed(
+      id,
+      () => new ServiceView(id, (service) => this.isAwaited(service)),
+    );
     this.dirty.add(id);
     return view;
   }

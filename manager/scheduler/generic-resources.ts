@@ -20,12 +20,7 @@ interface KindStock {
 export type GenericStock = Map<string, KindStock>;
 
 function stockOf(stock: GenericStock, kind: string): KindStock {
-  let held = stock.get(kind);
-  if (held === undefined) {
-    held = { count: 0, names: [] };
-    stock.set(kind, held);
-  }
-  return held;
+  return stock.getOrInsertComputed(kind, () => ({ count: 0, names: [] }));
 }
 
 export function release(stock: GenericStock, resources: readonly GenericResource[]): void {

@@ -36,12 +36,7 @@ export class KnownServices {
   }
 
   ensure(id: ServiceId): ServiceRecord {
-    let record = this.#services.get(id);
-    if (record === undefined) {
-      record = new ServiceRecord(id);
-      this.#services.set(id, record);
-    }
-    return record;
+    return this.#services.getOrInsertComputed(id, () => new ServiceRecord(id));
   }
 
   tidy(service: ServiceRecord): void {

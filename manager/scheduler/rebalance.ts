@@ -137,9 +137,7 @@ function spreadOf(
   const { class: demands, maxReplicas, spreads } = requirements;
   const byNode = new Map<NodeId, Task[]>();
   for (const task of tasks) {
-    const others = byNode.get(task.nodeId);
-    if (others === undefined) byNode.set(task.nodeId, [task]);
-    else others.push(task);
+    byNode.getOrInsert(task.nodeId, []).push(task);
   }
   const branches = new Map<string, Count>();
   const places = view.nodes.flatMap((node): Place[] => {
@@ -148,8 +146,7 @@ function spreadOf(
     const values = branchOf(spreads, node);
     const counts = values.map((_value, level) => {
       const key = branchKey(values.slice(0, level + 1));
-      const count = branches.get(key) ?? { tasks: 0 };
-      branches.set(key, count);
+      const count = branches.getOrInsertComputed(key, () => ({ tasks: 0 }));
       count.tasks += ours;
       return count;
     });

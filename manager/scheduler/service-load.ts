@@ -17,11 +17,7 @@ export class FailureHistory {
   }
 
   record(specKey: string, slot: number, at: Instant): void {
-    let byNode = this.#bySpec.get(specKey);
-    if (byNode === undefined) {
-      byNode = new Map();
-      this.#bySpec.set(specKey, byNode);
-    }
+    const byNode = this.#bySpec.getOrInsertComputed(specKey, () => new Map());
     const times = (byNode.get(slot) ?? []).filter((time) => time > at - FAILURE_WINDOW_MS);
     times.push(at);
     byNode.set(slot, times);

@@ -90,11 +90,9 @@ export function spreadCandidates(
   for (const [key, values] of index.branches) {
     let branch = root;
     for (const value of values) {
-      let child = branch.children.get(value);
-      if (child === undefined) {
-        child = newBranch(branch.children.size);
-        branch.children.set(value, child);
-      }
+      const child = branch.children.getOrInsertComputed(value, () =>
+        newBranch(branch.children.size),
+      );
       child.tasks += tasks.get(key) ?? 0;
       branch = child;
     }

@@ -75,8 +75,7 @@ export class TopicHub implements LeaderTopics {
     for (const row of rows) {
       const open = this.#topics.get(row.topic);
       if (open === undefined) continue;
-      const reports = link.reports.get(row.topic) ?? new Map<string, object>();
-      link.reports.set(row.topic, reports);
+      const reports = link.reports.getOrInsertComputed(row.topic, () => new Map<string, object>());
       changed.add(open);
       try {
         setReport(reports, open.topic, row);

@@ -33,11 +33,10 @@ export class Allowances<Sender> {
   }
 
   spend(sender: Sender, amount: number, now: Instant): number {
-    let allowance = this.#bySender.get(sender);
-    if (allowance === undefined) {
-      allowance = new Allowance(this.#burst, this.#perSecond);
-      this.#bySender.set(sender, allowance);
-    }
+    const allowance = this.#bySender.getOrInsertComputed(
+      sender,
+      () => new Allowance(this.#burst, this.#perSecond),
+    );
     return allowance.spend(amount, now);
   }
 

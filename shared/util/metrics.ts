@@ -85,12 +85,7 @@ const SUFFIX = /_(?:bucket|sum|count|total|created|info)$/;
 export function mergeExpositions(texts: readonly string[]): string {
   const families = new Map<string, MergedFamily>();
   const familyOf = (name: string): MergedFamily => {
-    let family = families.get(name);
-    if (family === undefined) {
-      family = { help: "", type: "", samples: new Map() };
-      families.set(name, family);
-    }
-    return family;
+    return families.getOrInsertComputed(name, () => ({ help: "", type: "", samples: new Map() }));
   };
   for (const text of texts) {
     const declared = new Set<string>();

@@ -20,9 +20,7 @@ export class SetMap<K, V> {
   }
 
   add(key: K, value: V): void {
-    const set = this.#sets.get(key);
-    if (set === undefined) this.#sets.set(key, new Set([value]));
-    else set.add(value);
+    this.#sets.getOrInsertComputed(key, () => new Set()).add(value);
   }
 
   remove(key: K, value: V): void {

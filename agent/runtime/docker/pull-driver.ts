@@ -323,13 +323,11 @@ export class ImagePuller {
 
   /** The tasks of a service arrive together, and share one question. No answer is kept. */
   #isPresentForAll(image: string): Promise<boolean> {
-    const answer =
-      this.#questions.get(image) ??
+    return this.#questions.getOrInsertComputed(image, () =>
       this.#isPresent(image, new AbortController().signal).finally(() =>
         this.#questions.delete(image),
-      );
-    this.#questions.set(image, answer);
-    return answer;
+      ),
+    );
   }
 
   async #isPresent(image: string, signal: AbortSignal): Promise<boolean> {

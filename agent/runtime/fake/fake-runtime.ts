@@ -85,8 +85,7 @@ export class FakeRuntime implements Runtime {
     const { id } = task.task;
     const existing = this.#containers.get(id);
     if (existing !== undefined) return existing.observed;
-    const underway = this.#preparing.get(id) ?? this.#create(task, signal);
-    this.#preparing.set(id, underway);
+    const underway = this.#preparing.getOrInsertComputed(id, () => this.#create(task, signal));
     try {
       return (await underway).observed;
     } finally {
@@ -325,8 +324,7 @@ export class FakeRuntime implements Runtime {
 
   #nextChange(taskId: TaskId, signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
-      const waiting = this.#wakes.get(taskId) ?? new Set();
-      this.#wakes.set(taskId, waiting);
+      const waiting = this.#wakes.getOrInsertComputed(taskId, () => new Set());
       const wake = (): void => {
         signal.removeEventListener("abort", wake);
         waiting.delete(wake);

@@ -273,8 +273,7 @@ export class ProcessRuntime implements Runtime {
 
   /** Resolves at the task's exit, or after `boundMs`. */
   nextExit(taskId: TaskId, boundMs: number): Promise<void> {
-    const exit = this.#exits.get(taskId) ?? new AbortController();
-    this.#exits.set(taskId, exit);
+    const exit = this.#exits.getOrInsertComputed(taskId, () => new AbortController());
     return sleep(this.#options.clock, boundMs, exit.signal);
   }
 

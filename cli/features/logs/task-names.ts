@@ -51,8 +51,7 @@ export class TaskNames {
   /** Asks the cluster when a task is new. A task that is gone already keeps its id. */
   async prefixOf({ taskId }: LogLine): Promise<string> {
     if (taskId !== "" && !this.#names.has(taskId)) await this.learn();
-    const name = this.#names.get(taskId) ?? taskId.slice(0, 12);
-    this.#names.set(taskId, name);
+    const name = this.#names.getOrInsertComputed(taskId, () => taskId.slice(0, 12));
     return this.#prefixes.of(name);
   }
 

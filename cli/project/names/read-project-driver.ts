@@ -166,8 +166,7 @@ const projects = new WeakMap<CliContext["api"], Promise<Project | undefined>>();
  * @param mustRead refuses such a file instead
  */
 export function folderProject(context: CliContext, mustRead = false): Promise<Project | undefined> {
-  const project =
-    projects.get(context.api) ??
+  return projects.getOrInsertComputed(context.api, () =>
     readProject(context).catch((error: unknown) => {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
       if (mustRead) {
@@ -176,9 +175,8 @@ export function folderProject(context: CliContext, mustRead = false): Promise<Pr
       }
       warn(context, `only full names work here. ${error.message.split("\n").join(" ")}`);
       return undefined;
-    });
-  projects.set(context.api, project);
-  return project;
+    }),
+  );
 }
 
 export interface NamesProject {

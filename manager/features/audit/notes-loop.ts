@@ -51,8 +51,11 @@ export class Notes {
   add(sender: string, record: NewRecord): void {
     const now = this.ports.clock.now();
     this.#endWindows(now);
-    const window = this.#windows.get(sender) ?? { endsMs: now + WINDOW_MS, taken: 0, dropped: 0 };
-    this.#windows.set(sender, window);
+    const window = this.#windows.getOrInsertComputed(sender, () => ({
+      endsMs: now + WINDOW_MS,
+      taken: 0,
+      dropped: 0,
+    }));
     if (window.taken++ < NOTES_PER_WINDOW && this.#waiting.length < MAX_WAITING) this.#take(record);
     else {
       window.dropped++;

@@ -31,8 +31,7 @@ export class ScheduleMetrics implements FeatureMetrics {
     }
     for (const { result } of changedRuns(before, after)) {
       if (result === "running") continue;
-      const runs = this.#runs.get(after.id) ?? { ...NO_RUNS };
-      this.#runs.set(after.id, runs);
+      const runs = this.#runs.getOrInsertComputed(after.id, () => ({ ...NO_RUNS }));
       runs[result] += 1;
     }
   }

@@ -44,9 +44,7 @@ export function serviceChanges(
   for (const [id, before] of log.of("task")) {
     const serviceId = (before ?? tx.get("task", id as Task["id"]))?.serviceId;
     if (serviceId === undefined || serviceId === "") continue;
-    const ids = tasks.get(serviceId);
-    if (ids === undefined) tasks.set(serviceId, [id]);
-    else ids.push(id);
+    tasks.getOrInsert(serviceId, []).push(id);
   }
   let view: SchedulerView | undefined;
   const schedulerView = (): SchedulerView => {

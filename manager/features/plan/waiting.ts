@@ -38,9 +38,7 @@ export function waitingTasks(
   const groups = new Map<string, Task[]>();
   for (const task of tasks) {
     const key = JSON.stringify([reasonOf(tx, task, now), task.specVersion, task.status.state]);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [task]);
-    else group.push(task);
+    groups.getOrInsert(key, []).push(task);
   }
   return [...groups.values()].flatMap((group) => {
     const [first] = group;

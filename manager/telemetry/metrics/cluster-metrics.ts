@@ -205,22 +205,17 @@ export class ClusterMetrics {
   }
 
   #numbers(id: ServiceId): ServiceNumbers {
-    let numbers = this.#services.get(id);
-    if (numbers === undefined) {
-      numbers = {
-        service: undefined,
-        wanted: 0,
-        running: 0,
-        failed: 0,
-        failures: 0,
-        restarts: 0,
-        moves: 0,
-        delays: undefined,
-        slots: new Map(),
-      };
-      this.#services.set(id, numbers);
-    }
-    return numbers;
+    return this.#services.getOrInsertComputed(id, () => ({
+      service: undefined,
+      wanted: 0,
+      running: 0,
+      failed: 0,
+      failures: 0,
+      restarts: 0,
+      moves: 0,
+      delays: undefined,
+      slots: new Map(),
+    }));
   }
 
   #forgetIfGone(id: ServiceId, numbers: ServiceNumbers): void {

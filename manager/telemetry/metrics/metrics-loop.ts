@@ -89,11 +89,10 @@ export class ManagerMetrics {
 
   onCall(path: string, status: number, elapsedMs: number): void {
     const key = `${path} ${status}`;
-    let call = this.#calls.get(key);
-    if (call === undefined) {
-      call = { count: 0, seconds: new Histogram() };
-      this.#calls.set(key, call);
-    }
+    const call = this.#calls.getOrInsertComputed(key, () => ({
+      count: 0,
+      seconds: new Histogram(),
+    }));
     call.count++;
     call.seconds.recordMs(elapsedMs);
   }

@@ -24,9 +24,7 @@ export function usageChart(measured: readonly UsagePoint[], range: ChartRange): 
   const byId = new Map<string, UsagePoint[]>();
   for (const point of measured) {
     if (point.atMs < fromMs || point.atMs >= toMs) continue;
-    const points = byId.get(point.id);
-    if (points === undefined) byId.set(point.id, [point]);
-    else points.push(point);
+    byId.getOrInsert(point.id, []).push(point);
   }
   const count = pointCount([...byId.values()], range);
   const stepMs = (toMs - fromMs) / count;

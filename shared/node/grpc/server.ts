@@ -233,12 +233,11 @@ export class GrpcServer extends ServedMethods {
     const key = known ? `${kind} ${caller.nodeId}` : kind;
     const origin = known ? key : originOf(client.from);
     const { connections, requestBytes, unreadBytes } = CALLER_LIMITS[kind];
-    const share = this.#shares.get(key) ?? {
+    const share = this.#shares.getOrInsertComputed(key, () => ({
       places: new SharedSlots(connections),
       memory: new RequestMemory(requestBytes),
       unread: new UnreadMemory(unreadBytes),
-    };
-    this.#shares.set(key, share);
+    }));
     connection.session.once("close", () => {
       share.places.giveBack(origin, connection);
       if (share.places.taken === 0) this.#shares.delete(key);

@@ -53,8 +53,10 @@ export function serveContent(
   const transfers = new LeasedSlots(clock, TRANSFERS_AT_ONCE, LEASE_MS);
   const ofNode = new Map<string, Turns>();
   return (nodeId) => (request, response) => {
-    const own = ofNode.get(nodeId) ?? { transfer: new Slots(1), short: new Slots(1) };
-    ofNode.set(nodeId, own);
+    const own = ofNode.getOrInsertComputed(nodeId, () => ({
+      transfer: new Slots(1),
+      short: new Slots(1),
+    }));
     const gone = new AbortController();
     response.once("close", () =>
       gone.abort(new ClusterError("CANCELLED", "the node disconnected")),

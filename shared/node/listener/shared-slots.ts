@@ -20,8 +20,7 @@ export class SharedSlots<Item> {
 
   /** Returns the item that lost its place, if any. */
   take(origin: string, item: Item): Item | undefined {
-    const items = this.#items.get(origin) ?? new Set();
-    this.#items.set(origin, items);
+    const items = this.#items.getOrInsertComputed(origin, () => new Set());
     if (items.has(item)) return undefined;
     items.add(item);
     this.#taken++;

@@ -10,9 +10,7 @@ export class Turns<Item> {
   }
 
   wait(origin: string, item: Item): void {
-    const items = this.#waiting.get(origin);
-    if (items === undefined) this.#waiting.set(origin, [item]);
-    else items.push(item);
+    this.#waiting.getOrInsert(origin, []).push(item);
   }
 
   next(): Item | undefined {

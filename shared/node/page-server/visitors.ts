@@ -49,8 +49,10 @@ export class Visitors {
     admit?.(socket);
     const found = typeof token === "string" ? await logins.begin(token) : undefined;
     const begun = this.#require(socket, found);
-    const allowance = this.#begun.get(begun.login) ?? new Allowance(LOGIN_BURST, LOGINS_PER_SECOND);
-    this.#begun.set(begun.login, allowance);
+    const allowance = this.#begun.getOrInsertComputed(
+      begun.login,
+      () => new Allowance(LOGIN_BURST, LOGINS_PER_SECOND),
+    );
     if (allowance.spend(1, clock.now()) > 0) {
       throw new ApiRefusal(429, "this token logs in too often: try again later");
     }

@@ -96,8 +96,9 @@ class Shim {
   async #obey(request: ShimRequest): Promise<StartedRecord | undefined> {
     switch (request.op) {
       case "start": {
-        const underway = this.#starting.get(request.taskId) ?? this.#start(request);
-        this.#starting.set(request.taskId, underway);
+        const underway = this.#starting.getOrInsertComputed(request.taskId, () =>
+          this.#start(request),
+        );
         return underway.finally(() => this.#starting.delete(request.taskId));
       }
       case "signal":

@@ -127,9 +127,7 @@ export class TlsTransport implements Transport {
   send(messages: readonly Message[]): void {
     const byPeer = new Map<number, Message[]>();
     for (const message of messages) {
-      const list = byPeer.get(message.to);
-      if (list === undefined) byPeer.set(message.to, [message]);
-      else list.push(message);
+      byPeer.getOrInsert(message.to, []).push(message);
     }
     for (const [raftId, list] of byPeer) {
       const link = this.#links.get(raftId);
