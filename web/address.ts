@@ -1,5 +1,6 @@
 /** The page's addresses: a path, `?at=` for a moment of the past, `?q=` for a filter. */
 import type { Instant } from "../shared/util/clock.ts";
+import { decodeUriPart } from "../shared/util/uri-part.ts";
 
 export interface Address {
   readonly path: string;
@@ -28,7 +29,8 @@ export function formatAddress({ path, params }: Address): string {
 
 export function routeOf({ path }: Address): ViewRoute {
   const [view = "", ...name] = path.replace(/^\//, "").split("/");
-  return { view, name: decode(name.join("/")) };
+  const typed = name.join("/");
+  return { view, name: decodeUriPart(typed) ?? typed };
 }
 
 /** Returns the moment in `?at=`, or undefined if the address asks for the live cluster. */
@@ -46,12 +48,4 @@ export function withParams(
     (entry): entry is [string, string] => entry[1] !== undefined && entry[1] !== "",
   );
   return { ...address, params: Object.fromEntries(params) };
-}
-
-function decode(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text; // The user may have typed a "%" that starts no valid escape.
-  }
 }

@@ -7,6 +7,7 @@ import type { Instant } from "../shared/util/clock.ts";
 import { formatDuration } from "../shared/util/duration.ts";
 import type { ErrorReason } from "../shared/util/error-reason.ts";
 import { messageOf } from "../shared/util/errors.ts";
+import { jsonIn } from "../shared/util/json.ts";
 import { rngFrom } from "../shared/util/rng.ts";
 
 export interface Session {
@@ -233,11 +234,8 @@ async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promis
 
 async function refusal(response: Response): Promise<{ message: string; reason?: ErrorReason }> {
   const text = await response.text();
-  try {
-    return JSON.parse(text);
-  } catch {
-    return { message: text || response.statusText };
-  }
+  const sent = jsonIn(text) as { message: string } | undefined;
+  return sent ?? { message: text || response.statusText };
 }
 
 function stored(): Session | undefined {

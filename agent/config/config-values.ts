@@ -1,6 +1,7 @@
 /** Parses one option's value, whether it comes from a flag, the environment or the file. */
 import { parseDuration } from "../../shared/util/duration.ts";
 import { parseIp } from "../../shared/util/ip.ts";
+import { isObject } from "../../shared/util/json.ts";
 import { parseSize } from "../../shared/util/size.ts";
 import { findPoolProblem } from "./address-pools.ts";
 import type { OptionSchema, OptionValue, TextForm } from "./config-schema.ts";
@@ -67,10 +68,6 @@ export function parseValue(schema: OptionSchema, value: unknown, where: string):
 
 function textOf(value: unknown): string | undefined {
   return typeof value === "string" || typeof value === "number" ? String(value) : undefined;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Returns a list's items. Also accepts a single item, and labels or pools written as objects. */

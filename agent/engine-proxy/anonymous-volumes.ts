@@ -4,6 +4,7 @@ import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
 import { isLocalDriver } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Filters } from "../../shared/node/docker-query.ts";
 import { labelsAllowPrune } from "../../shared/node/prune-filter.ts";
+import { isObject } from "../../shared/util/json.ts";
 
 export interface UnusedVolume {
   readonly name: string;
@@ -29,8 +30,4 @@ export function unusedVolumes(usage: unknown, filters: Filters): readonly Unused
 
 export function anonymousVolumes(usage: unknown, filters: Filters): readonly UnusedVolume[] {
   return unusedVolumes(usage, filters).filter(({ name }) => isEngineName(name));
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -13,6 +13,7 @@ import {
   refuse,
   strictBooleanOf,
 } from "../../shared/node/docker-query.ts";
+import { isObject } from "../../shared/util/json.ts";
 import { adding, withFilters, without } from "./engine-filters.ts";
 
 const VOLUME_PRUNE_FILTERS = ["label", "label!", "all"] as const;
@@ -126,8 +127,4 @@ export function lowerContainerCreate(document: unknown, engine: ApiVersion): Low
       .filter((name) => name !== first)
       .map((name) => ({ network: name, endpoint: endpoints[name] })),
   };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -5,6 +5,7 @@
 import { type ApiVersion, formatApiVersion, isBefore } from "../../shared/domain/api/docker-api.ts";
 import { booleanOf } from "../../shared/node/docker-query.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { isObject } from "../../shared/util/json.ts";
 
 interface NewerOption {
   readonly since: string;
@@ -126,10 +127,6 @@ function valuesAt(document: unknown, path: string): readonly unknown[] {
     });
   }
   return found;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Clients send many empty fields. */

@@ -5,6 +5,7 @@
 
 import { givenFiltersOf } from "../../shared/node/docker-query.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { isObject } from "../../shared/util/json.ts";
 import { adding, withFilters, without } from "./engine-filters.ts";
 
 export const TASK_LABEL = "com.docker.swarm.task.id";
@@ -48,8 +49,4 @@ function parseBoolean(values: readonly string[]): boolean {
 function hasTaskLabel(container: unknown): boolean {
   const labels = isObject(container) ? container["Labels"] : undefined;
   return isObject(labels) && Object.hasOwn(labels, TASK_LABEL);
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

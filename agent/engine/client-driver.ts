@@ -15,6 +15,7 @@ import {
 } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { negotiateApi, parseEngineAddress } from "./address.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 
 /** The engine's refusal of a request. */
 export class EngineError extends ClusterError {
@@ -193,12 +194,9 @@ export function encodeAuth(auth: Uint8Array): string {
 
 /** Reads `{"message": …}`, Podman's `{"cause", "message"}`, or plain text. */
 function refusal(status: number, text: string): EngineError {
-  try {
-    const parsed = JSON.parse(text) as { message?: string; errorDetail?: { message?: string } };
-    return new EngineError(status, parsed.message ?? parsed.errorDetail?.message ?? text);
-  } catch {
-    return new EngineError(status, text.trim() || `HTTP status ${status}`);
-  }
+  const parsed = jsonIn(text) as { message?: string; errorDetail?: { message?: string } } | null;
+  if (!parsed) return new EngineError(status, text.trim() || `HTTP status ${status}`);
+  return new EngineError(status, parsed.message ?? parsed.errorDetail?.message ?? text);
 }
 
 /** Parses one JSON document a line. */

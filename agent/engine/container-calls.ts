@@ -1,5 +1,7 @@
 /** Parses the Docker API's calls on one container, which may be a task's on another node. */
 
+import { decodeUriPart } from "../../shared/util/uri-part.ts";
+
 export type ContainerCall =
   | { readonly kind: "container"; readonly name: string; readonly action: string }
   /** `id` is the id by which the engine knows the exec session. */
@@ -19,17 +21,10 @@ const EXEC = /^\/exec\/([^/.]+)(?:\.([^/]*))?\/(json|resize|start)\/*$/;
 /** @param path has no API version and no query */
 export function containerCallOf(path: string): ContainerCall | undefined {
   const [, name = "", action = ""] = CONTAINER.exec(path) ?? [];
-  if (CONTAINER_ACTIONS.has(action)) return { kind: "container", name: decoded(name), action };
+  if (CONTAINER_ACTIONS.has(action))
+    return { kind: "container", name: decodeUriPart(name) ?? "", action };
   const [, id, task = "", step = ""] = EXEC.exec(path) ?? [];
   return id === undefined ? undefined : { kind: "exec", id, task, action: step };
-}
-
-function decoded(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return "";
-  }
 }
 
 /** Names the task in the id of an exec session, so that every manager finds the session's node. */

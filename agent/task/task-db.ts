@@ -7,6 +7,7 @@ import { migrateTaskRecords } from "../../shared/domain/migration/node-files/tas
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 import type { AssignedSpec, AssignedTask } from "./assignment.ts";
 
 export type StoredTask =
@@ -65,12 +66,7 @@ export function parseRecords(text: string): { records: StoredTask[]; damaged: bo
 }
 
 function parseRecord(line: string): StoredTask | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return undefined;
-  }
+  const value = jsonIn(line);
   const { kind, id, spec, assigned, status } = (value ?? {}) as {
     readonly [Name in "kind" | "id"]?: unknown;
   } & {

@@ -2,6 +2,7 @@
 
 import { utf8Text } from "../../shared/domain/api/json-bytes.ts";
 import type { ReasonKind, TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 
 const MAX_REASON_BYTES = 2_048;
@@ -80,12 +81,7 @@ const FIELDS: {
  */
 export function parseReason(json: Uint8Array | null | undefined): TaskReason | undefined {
   if (!json?.length || json.length > MAX_REASON_BYTES) return undefined;
-  let given: Readonly<Record<string, unknown>>;
-  try {
-    given = Object(JSON.parse(utf8Text(json)));
-  } catch {
-    return undefined;
-  }
+  const given: Readonly<Record<string, unknown>> = Object(jsonIn(utf8Text(json)));
   const { kind } = given;
   if (typeof kind !== "string" || !Object.hasOwn(FIELDS, kind)) return undefined;
   const fields = Object.entries<Check>(FIELDS[kind as ReasonKind] ?? {});

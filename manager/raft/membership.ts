@@ -5,6 +5,7 @@
 
 import type { ConfState } from "raft-ts";
 import { migrateRemovedMember } from "../../shared/domain/migration/raft-files.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 
 export interface MemberAddress {
   readonly raftId: number;
@@ -121,12 +122,8 @@ export function encodeMembership(membership: MemberList): Uint8Array {
 
 export function decodeMembership(bytes: Uint8Array): MemberList | undefined {
   if (bytes.length === 0) return NO_MEMBERS;
-  try {
-    return parseMembership(JSON.parse(new TextDecoder().decode(bytes)));
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const document = jsonIn(new TextDecoder().decode(bytes));
+  return document === undefined ? undefined : parseMembership(document);
 }
 
 export function parseMembership(value: unknown): MemberList | undefined {

@@ -8,6 +8,7 @@ import {
 import type { ListedFile } from "../../../shared/features/volume-backups/dumps.ts";
 import { NEEDS_AZURE } from "../../../shared/features/volume-backups/repository.ts";
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 
 /** A snapshot has this tag until Skep knows that it is whole. No restore uses such a snapshot. */
 export const UNFINISHED_TAG = "skep-unfinished";
@@ -155,12 +156,7 @@ export interface ResticMessage {
 export function parseMessage(line: string): ResticMessage | undefined {
   // Old versions clear the terminal's line before a status.
   const start = line.indexOf('{"message_type"');
-  if (start < 0) return undefined;
-  try {
-    return JSON.parse(line.slice(start));
-  } catch {
-    return undefined;
-  }
+  return start < 0 ? undefined : (jsonIn(line.slice(start)) as ResticMessage | undefined);
 }
 
 const ENOENT = 2;

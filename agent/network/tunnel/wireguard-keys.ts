@@ -8,6 +8,7 @@
 
 import type { WireguardKey } from "../../../shared/domain/network/values.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 
 /** Index of the device and of the port. */
 export type KeySlot = 0 | 1;
@@ -105,13 +106,7 @@ export function rotate(
 
 /** Undefined: not a ring. */
 export function parseRing(text: string): Keyring | undefined {
-  let read: unknown;
-  try {
-    read = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  const ring = read as Partial<Keyring> | null;
+  const ring = jsonIn(text) as Partial<Keyring> | null | undefined;
   if (typeof ring !== "object" || ring === null || !isKey(ring.current)) return undefined;
   const { current, next, previous } = ring;
   if (next !== undefined) return isKey(next) ? { current, next } : undefined;

@@ -2,6 +2,7 @@
 
 import type { MessageFormat } from "../../../shared/features/notify/message.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { decodeUriPart } from "../../../shared/util/uri-part.ts";
 
 const MAX_URL = 2_048;
 const NTFY_TOPIC = /\/[\w-]{1,64}$/;
@@ -16,7 +17,7 @@ export function parseUrl(given: string): URL {
   if (!URL.canParse(text)) refuse("URL", "its host or its port is not valid");
   const url = new URL(text);
   if (url.port === "0") refuse("URL", "expected a port from 1 to 65535");
-  if ([url.username, url.password].some((part) => decoded(part) === undefined)) {
+  if ([url.username, url.password].some((part) => decodeUriPart(part) === undefined)) {
     refuse("URL", "expected %25 for each % in its user's name and password");
   }
   return url;
@@ -39,7 +40,7 @@ export function checkUrlFits({ pathname }: URL, format: MessageFormat): void {
 /** Hides the URL's parts in a receiver's answer, such as "Cannot POST /hooks/a1b2". */
 export function withoutUrl(text: string, url: URL): string {
   const { hostname, username, password, pathname, search, searchParams } = url;
-  const login = `${decoded(username)}:${decoded(password)}`;
+  const login = `${decodeUriPart(username)}:${decodeUriPart(password)}`;
   const parts = [
     ...[hostname, username, password, Buffer.from(login).toString("base64")],
     ...pathname.split("/"),
@@ -47,16 +48,8 @@ export function withoutUrl(text: string, url: URL): string {
     ...searchParams.values(),
   ];
   return parts
-    .flatMap((part) => [part, decoded(part) ?? part])
+    .flatMap((part) => [part, decodeUriPart(part) ?? part])
     .filter((part) => part.length >= SHORTEST_SECRET)
     .sort((a, b) => b.length - a.length)
     .reduce((rest, part) => rest.replaceAll(part, "***"), text);
-}
-
-function decoded(text: string): string | undefined {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return undefined;
-  }
 }

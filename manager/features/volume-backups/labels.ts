@@ -19,6 +19,7 @@ import {
   type KeepRule,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { parseSwitch } from "../../../shared/util/typed-text.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
@@ -148,13 +149,9 @@ function parseCommand(text: string): readonly string[] | undefined {
   if (!/^\s*\[(\s*["'\]]|\S)/.test(text) || /^\s*\[\[?\s+["']?\$/.test(text)) {
     return ["/bin/sh", "-c", text];
   }
-  try {
-    const words: readonly unknown[] = JSON.parse(text);
-    const isText = (word: unknown): word is string => typeof word === "string";
-    return words[0] && words.every(isText) ? words : undefined;
-  } catch {
-    return undefined;
-  }
+  const words = jsonIn(text);
+  const isText = (word: unknown): word is string => typeof word === "string";
+  return Array.isArray(words) && words[0] && words.every(isText) ? words : undefined;
 }
 
 export interface BackupSettings {

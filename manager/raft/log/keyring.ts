@@ -13,6 +13,7 @@ import type { SealingKey } from "../options.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";
 import { type Disk, join, replaceFile } from "./disk.ts";
 import { WAY_OUT } from "./way-out.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 
 const RING_FILE = "keyring.json";
 const LOCAL_KEY_FILE = "keyring.key";
@@ -185,13 +186,9 @@ export class KeyRing implements Ciphers {
 }
 
 function parseRingFile(bytes: Uint8Array): RingFile {
-  try {
-    const file = JSON.parse(new TextDecoder().decode(bytes)) as RingFile | null;
+  const file = jsonIn(new TextDecoder().decode(bytes)) as RingFile | null | undefined;
     const seals: unknown[] = [file, ...[file?.earlier ?? []].flat()];
     if (file?.version === 1 && seals.every(isSealed)) return file;
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
   throw damaged("it is not a version 1 key ring");
 }
 

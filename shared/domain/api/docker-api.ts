@@ -2,6 +2,7 @@
 
 import { parseReason } from "../../util/error-reason.ts";
 import { ClusterError, type Refusal } from "../../util/errors.ts";
+import { jsonIn } from "../../util/json.ts";
 import { reasonInText } from "./docker-refusals.ts";
 import { withoutRpcPrefix } from "./rpc-prefix.ts";
 
@@ -27,18 +28,10 @@ export const RESOLVE_IMAGE = "resolveImage";
 
 /** What the body of an error says, also when a proxy wrote it that does not know the API. */
 export function refusalIn(body: string, status: number): Refusal {
-  const sent = documentIn(body);
+  const sent: { readonly message?: unknown; readonly reason?: unknown } = Object(jsonIn(body));
   const message = typeof sent.message === "string" ? sent.message : body.trim() || `HTTP ${status}`;
   const reason = parseReason(sent.reason) ?? reasonInText(withoutRpcPrefix(message).trimEnd());
   return { status, message, reason };
-}
-
-function documentIn(body: string): { readonly message?: unknown; readonly reason?: unknown } {
-  try {
-    return Object(JSON.parse(body));
-  } catch {
-    return {};
-  }
 }
 
 export function formatApiVersion(version: ApiVersion): string {

@@ -1,5 +1,6 @@
 /** The label that makes a job a one-off run of another service (manager/features/run/README.md). */
 
+import { jsonIn } from "../../util/json.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { labelOf } from "./label-values.ts";
 import { type Label, STACK_LABEL } from "./service-labels.ts";
@@ -40,12 +41,7 @@ export const RUN_LABEL: Label<Run> = {
 };
 
 function parseRun(text: string): Run | undefined {
-  let document: Partial<Record<keyof Run, unknown>>;
-  try {
-    document = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const document: Partial<Record<keyof Run, unknown>> = Object(jsonIn(text));
   const { Service, Stack = "", End } = document;
   const isValid =
     typeof Service === "string" && typeof Stack === "string" && RUN_ENDS.some((one) => one === End);

@@ -3,6 +3,7 @@
  * so whatever spares folders must spare it too.
  */
 
+import { decodeUriPart } from "../../util/uri-part.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { type ConstrainedNode, nodeMeets } from "../specs/constraint.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
@@ -35,11 +36,7 @@ export function isFolderVolume(name: string): boolean {
 /** Returns the path that a name spells. The caller must check it, because a long one is cut. */
 export function spelledPath(name: string): string | undefined {
   const spelled = NAME.exec(name)?.[1]?.replace(/\.\.?/g, (dots) => (dots === "." ? "%" : "/"));
-  try {
-    return spelled && decodeURIComponent(spelled);
-  } catch {
-    return undefined;
-  }
+  return spelled && decodeUriPart(spelled);
 }
 
 /**

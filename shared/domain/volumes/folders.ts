@@ -5,6 +5,8 @@
  * Each service has a home of its own for a path, because two services that constraints keep apart
  * mean two folders by `/srv/data`. The scheduler brings the others together.
  */
+
+import { isObject, jsonIn } from "../../util/json.ts";
 import { isInFolder, plainPath } from "../../util/plain-path.ts";
 import type { Label } from "../labels/service-labels.ts";
 
@@ -36,12 +38,7 @@ export const PATHS_LABEL: Label<PathNotes> = {
 };
 
 function parseNotes(text: string): PathNotes | undefined {
-  let notes: unknown;
-  try {
-    notes = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const notes = jsonIn(text);
   const isNote = (note: unknown): boolean =>
     isObject(note) &&
     Object.entries(note).every(
@@ -51,10 +48,6 @@ function parseNotes(text: string): PathNotes | undefined {
     isObject(notes) &&
     Object.entries(notes).every(([path, note]) => path.startsWith("/") && isNote(note));
   return isValid ? (notes as PathNotes) : undefined;
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** A folder with nothing but these files counts as empty. */

@@ -7,6 +7,7 @@ import { reasonInText } from "../../domain/api/docker-refusals.ts";
 import { PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
 import { type ErrorReason, parseReason } from "../../util/error-reason.ts";
 import { ClusterError, codeFromGrpcStatus } from "../../util/errors.ts";
+import { jsonIn } from "../../util/json.ts";
 
 const LEADER_TRAILER = "skep-leader";
 const REASON_TRAILER = "skep-reason";
@@ -42,12 +43,8 @@ export function fromStatus(status: ServiceError | StatusObject): ClusterError {
 function reasonIn({ metadata }: StatusObject): ErrorReason | undefined {
   const sent = metadata?.get(REASON_TRAILER)[0];
   if (typeof sent !== "string") return undefined;
-  try {
-    return parseReason(JSON.parse(Buffer.from(sent, "base64").toString()));
-  } catch {
-    // The call has failed anyway, and its message says why.
-    return undefined;
-  }
+  // An unreadable reason is dropped: the call has failed anyway, and its message says why.
+  return parseReason(jsonIn(Buffer.from(sent, "base64").toString()));
 }
 
 /** If so, a retry is safe. */

@@ -5,6 +5,7 @@ import type { PromqlQuestion } from "../../features/autoscale/signals-topic.ts";
 import { request as httpRequest } from "../owned/http.ts";
 import { request as httpsRequest } from "../owned/https.ts";
 import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
+import { jsonIn } from "../../util/json.ts";
 
 export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source {
   return {
@@ -60,19 +61,12 @@ interface QueryAnswer {
   readonly data?: { readonly resultType?: unknown; readonly result?: unknown };
 }
 
-function documentIn(text: string): QueryAnswer | undefined {
-  try {
-    return JSON.parse(text) ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 function valueIn(status: number, text: string): number {
   if (status === 401 || status === 403) {
     throw new Error(`the server refuses the login (${status}): check skep.scale.promql.secret`);
   }
-  const { error, data } = documentIn(text) ?? {};
+  const { error, data }: QueryAnswer = jsonIn(text) ?? {};
   if (typeof error === "string") throw new Error(error);
   const { resultType, result } = data ?? {};
   if (status !== 200 || !Array.isArray(result)) {

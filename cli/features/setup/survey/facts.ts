@@ -2,6 +2,7 @@
 
 import { RAFT_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { type IpNetwork, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
+import { jsonIn } from "../../../../shared/util/json.ts";
 import { parseHostname, plainLine } from "../../../../shared/util/plain-text.ts";
 import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
 import { INSTALLED } from "../packages/layout.ts";
@@ -225,12 +226,7 @@ function settingIn(lines: readonly string[], key: string): string | undefined {
 
 /** Reads the answer to GET /info. Undefined if there was none. */
 function swarmIn(json: string): Membership | undefined {
-  let info: { readonly Swarm?: unknown };
-  try {
-    info = Object(JSON.parse(json));
-  } catch {
-    return undefined;
-  }
+  const info: { readonly Swarm?: unknown } = Object(jsonIn(json));
   if (info.Swarm === undefined) return undefined;
   const swarm: Readonly<Record<string, unknown>> = Object(info.Swarm);
   return {
