@@ -1,9 +1,11 @@
 /**
  * Locks the data root. A second skepd would take the first one's manager for an orphan and kill it.
  */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 import {
   bootId,
   isAlive,
@@ -13,7 +15,7 @@ import {
 
 export function claimDataRoot(dataRoot: string): () => void {
   const file = join(dataRoot, "owner.json");
-  const other = readClaim(file);
+  const other = jsonIn(readOrEmpty(file)) as StartedProcess | undefined;
   if (other !== undefined && isAlive(other)) {
     throw new ClusterError(
       "FAILED_PRECONDITION",
@@ -25,12 +27,4 @@ export function claimDataRoot(dataRoot: string): () => void {
   const claim: StartedProcess = { pid, startTicks: startTicks(pid) ?? "", bootId: bootId() };
   writeFileSync(file, `${JSON.stringify(claim)}\n`);
   return () => rmSync(file, { force: true });
-}
-
-function readClaim(file: string): StartedProcess | undefined {
-  try {
-    return JSON.parse(readFileSync(file, "utf8")) as StartedProcess;
-  } catch {
-    return undefined;
-  }
 }

@@ -6,6 +6,7 @@ import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } f
 import { dirname } from "node:path";
 import { readInputFile } from "../../shared/node/input-file.ts";
 import { noteLeftOut } from "../../shared/node/loop-health.ts";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
 import { createServer as createTlsServer } from "../../shared/node/owned/https.ts";
 import { connect } from "../../shared/node/owned/net.ts";
 import { outputOf } from "../../shared/node/programs/run.ts";
@@ -43,12 +44,8 @@ export function hostFacts(config: SkepdConfig): HostInfo {
 }
 
 function distribution(): string {
-  try {
-    const text = readFileSync("/etc/os-release", "utf8");
-    return /^PRETTY_NAME="?([^"\n]+)"?$/m.exec(text)?.[1] ?? "Linux";
-  } catch {
-    return "Linux"; // os-release is optional
-  }
+  // os-release is optional.
+  return /^PRETTY_NAME="?([^"\n]+)"?$/m.exec(readOrEmpty("/etc/os-release"))?.[1] ?? "Linux";
 }
 
 export function interfaceAddresses(): readonly InterfaceAddress[] {

@@ -3,9 +3,9 @@
  * while its agent is down, since tasks continue.
  */
 import { randomInt } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { nameServersOf } from "../../shared/domain/network/resolv-conf.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
 import { compactHeapAtRest } from "../../shared/node/resting-heap.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { sourceStack } from "../../shared/node/source-stack.ts";
@@ -34,13 +34,8 @@ let known: { readonly at: number; readonly servers: readonly string[] } | undefi
 function hostResolvers(): readonly string[] {
   const now = systemClock.now();
   if (known === undefined || now - known.at > RESOLV_CONF_LIFE_MS) {
-    let text = "";
-    try {
-      text = readFileSync(RESOLV_CONF, "utf8");
-    } catch {
-      // Without the file, the host has no resolvers, but the cluster's names still work.
-    }
-    known = { at: now, servers: nameServersOf(text) };
+    // Without the file, the host has no resolvers, but the cluster's names still work.
+    known = { at: now, servers: nameServersOf(readOrEmpty(RESOLV_CONF)) };
   }
   return known.servers;
 }

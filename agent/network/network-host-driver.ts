@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { networkHostId } from "../../shared/node/network-host.ts";
 import { networkNamespaceOf } from "./network-namespace-driver.ts";
 import { createShared, SHARED_FOLDER } from "./shared-file-driver.ts";
+import { unlessMissing } from "../../shared/node/optional-files.ts";
 
 export interface NetworkHost {
   readonly id: string;
@@ -50,7 +51,6 @@ function readKey(file: string): string | undefined {
     const key = readFileSync(file, "utf8");
     return /^[\w-]{43}$/.test(key) ? key : undefined;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
+    return unlessMissing(error);
   }
 }

@@ -26,6 +26,7 @@ import { reach } from "../paths/look-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
 import { survey } from "./survey-driver.ts";
+import { unlessMissing } from "../../shared/node/optional-files.ts";
 
 /** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
 export const folderIdOf: PathJob<string, string | undefined> = pathJob(
@@ -109,10 +110,6 @@ export const HOST_DISK: Disk = {
   namesIn: (path) => (existsSync(path) ? readdirSync(path).filter((name) => !isDraft(name)) : []),
 };
 
-function unlessMissing(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-  throw error;
-}
 
 /** Writes all changes of the folder's file system to its disk, including those made by `mmap`. */
 export async function flush(path: string, signal: AbortSignal): Promise<void> {

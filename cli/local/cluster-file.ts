@@ -1,17 +1,17 @@
 /** Records what a local cluster's clean-up needs, in case its owner dies. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bootId, startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
-
-/** The kernel may reuse the pid. */
-interface ProcessIdentity {
-  readonly pid: number;
-  readonly startTicks: string;
-  readonly bootId: string;
-}
+import {
+  bootId,
+  isAlive,
+  type StartedProcess,
+  startTicks,
+} from "../../agent/runtime/process/task-folder-driver.ts";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 
 export interface ClusterFile {
-  readonly owner: ProcessIdentity;
+  readonly owner: StartedProcess;
   /** A unix socket; null for the process runtime. */
   readonly engine: string | null;
 }
@@ -26,19 +26,12 @@ export function writeClusterFile(folder: string, engine: string | undefined): vo
 }
 
 export function readClusterFile(folder: string): ClusterFile | undefined {
-  try {
-    return JSON.parse(readFileSync(join(folder, FILE), "utf8")) as ClusterFile;
-  } catch {
-    return undefined; // killed before it started anything
-  }
+  // The file is missing if its owner was killed before it started anything.
+  return jsonIn(readOrEmpty(join(folder, FILE))) as ClusterFile | undefined;
 }
 
 /** Returns the pid of the `skep local up` that still runs. */
 export function ownerOf(folder: string): number | undefined {
   const owner = readClusterFile(folder)?.owner;
-  return owner !== undefined && isRunning(owner) ? owner.pid : undefined;
-}
-
-export function isRunning(identity: ProcessIdentity): boolean {
-  return identity.bootId === bootId() && startTicks(identity.pid) === identity.startTicks;
+  return owner !== undefined && isAlive(owner) ? owner.pid : undefined;
 }

@@ -7,14 +7,17 @@ import { basename, join } from "node:path";
 import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { removeCgroup } from "../../agent/runtime/process/cgroup-driver.ts";
 import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
+import { isAlive } from "../../agent/runtime/process/task-folder-driver.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
 import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
+import { jsonIn } from "../../shared/util/json.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { poll, UNINTERRUPTED } from "../base/poll.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
 import { filtersQuery } from "../context/context.ts";
-import { isRunning, readClusterFile } from "./cluster-file.ts";
+import { readClusterFile } from "./cluster-file.ts";
 import { endProcesses } from "./processes.ts";
 
 const SERVICES_TIMEOUT_MS = 25_000;
@@ -50,7 +53,7 @@ export function programsOf(
 ): readonly number[] {
   return allPids().filter((pid) => {
     if (userOf(pid) !== process.getuid?.()) return false;
-    const words = readProc(pid, "cmdline").split("\0");
+    const words = readOrEmpty(`/proc/${pid}/cmdline`).split("\0");
     return (
       words.some((word) => programs.some((program) => word.endsWith(program))) &&
       words.some((word) => word.startsWith(`${folder}/`))
@@ -70,7 +73,10 @@ function userOf(pid: number): number | undefined {
 
 function descendantsOf(pids: readonly number[]): readonly number[] {
   const parents = new Map(
-    allPids().map((pid) => [pid, Number(/^PPid:\s+(\d+)$/m.exec(readProc(pid, "status"))?.[1])]),
+    allPids().map((pid) => [
+      pid,
+      Number(/^PPid:\s+(\d+)$/m.exec(readOrEmpty(`/proc/${pid}/status`))?.[1]),
+    ]),
   );
   const found = new Set(pids);
   // A child may have a lower pid than its parent.
@@ -107,12 +113,9 @@ function taskFolders(folder: string): readonly string[] {
 }
 
 function pidOfTask(file: string): readonly number[] {
-  try {
-    const state = JSON.parse(readFileSync(file, "utf8")) as StartedRecord;
-    return isRunning(state) ? [state.pid] : [];
-  } catch {
-    return []; // it never started
-  }
+  // A task that never started has no record.
+  const state = jsonIn(readOrEmpty(file)) as StartedRecord | undefined;
+  return state && isAlive(state) ? [state.pid] : [];
 }
 
 async function removeServices(folder: string): Promise<void> {
@@ -174,12 +177,9 @@ async function removeAll(api: ApiClient, filters: string | undefined): Promise<v
 }
 
 function nodeIdIn(home: string): string | undefined {
-  try {
-    const state = readFileSync(join(home, "data", "swarm", "state.json"), "utf8");
-    return (JSON.parse(state) as { nodeId?: string }).nodeId;
-  } catch {
-    return undefined; // it never joined
-  }
+  // A node that never joined has no state.
+  const state = readOrEmpty(join(home, "data", "swarm", "state.json"));
+  return (jsonIn(state) as { nodeId?: string } | undefined)?.nodeId;
 }
 
 function unmountBelow(folder: string): void {
@@ -193,12 +193,4 @@ function unmountBelow(folder: string): void {
 
 function childrenIn(folder: string): readonly string[] {
   return existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder) : [];
-}
-
-function readProc(pid: number, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, "utf8");
-  } catch {
-    return ""; // it has ended
-  }
 }

@@ -1,7 +1,6 @@
-/** Finds out whose process is at the other end of a loopback connection. */
-import { readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { endianness } from "node:os";
+import { readOrEmpty } from "../../shared/node/optional-files.ts";
 
 /** Once a process has closed its end, the kernel shows root as its user. */
 const ESTABLISHED = "01";
@@ -35,15 +34,7 @@ export function peerUser(
 
 /** Empty where there are none, as in some sandboxes. */
 function readTables(): string {
-  return ["/proc/net/tcp", "/proc/net/tcp6"].map(readIfAny).join("");
-}
-
-function readIfAny(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    return "";
-  }
+  return ["/proc/net/tcp", "/proc/net/tcp6"].map(readOrEmpty).join("");
 }
 
 /** As the kernel prints 127.0.0.1:80: `0100007F:0050`, on most machines. */

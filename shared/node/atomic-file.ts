@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { unlessMissing } from "./optional-files.ts";
 
 /** After a crash, the file has its old or its new content. */
 export async function writeFileAtomic(
@@ -25,12 +26,7 @@ export function isDraft(name: string): boolean {
 }
 
 export async function readFileIfAny(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+  return await readFile(path, "utf8").catch(unlessMissing);
 }
 
 /** Makes renames and removals in a directory durable. */

@@ -16,6 +16,7 @@ import { ClusterError } from "../util/errors.ts";
 import { formatBytes } from "../util/size.ts";
 import { AesGcmCipher, KEY_BYTES } from "./aes-gcm.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
+import { unlessMissing } from "./optional-files.ts";
 
 /** Empty without autolock. */
 type UnlockKey = Uint8Array;
@@ -169,12 +170,7 @@ export class LocalBackupFiles {
   }
 
   async #files(): Promise<readonly string[]> {
-    try {
-      return await readdir(this.#folder);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-      throw error;
-    }
+    return (await readdir(this.#folder).catch(unlessMissing)) ?? [];
   }
 
   async #requireRoom(): Promise<void> {

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { LogTask } from "../../../shared/features/logs/search.ts";
 import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -262,9 +263,6 @@ export function deleteCluster(folder: string): Promise<void> {
   return rm(folder, { recursive: true, force: true });
 }
 
-function namesIn(folder: string): Promise<readonly string[]> {
-  return readdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return [];
-    throw error;
-  });
+async function namesIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder).catch(unlessMissing)) ?? [];
 }

@@ -9,6 +9,7 @@ import type { Readable } from "node:stream";
 import { packTar } from "modern-tar";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
 import type { EnginePullLine } from "../../engine/engine-types.ts";
@@ -54,11 +55,8 @@ async function removeFromPodman({ engine, report, signal }: Repair): Promise<voi
 
 /** Returns the digests of each new top layer and of those below it, the lowest first. */
 async function chainsSince(records: string, sinceMs: Instant): Promise<readonly string[][]> {
-  const ids = await readdir(records).catch((error: NodeJS.ErrnoException) => {
-    // Docker makes the folder with its first layer.
-    if (error.code === "ENOENT") return [];
-    throw error;
-  });
+  // Docker makes the folder with its first layer.
+  const ids = (await readdir(records).catch(unlessMissing)) ?? [];
   const chains = new Map<string, string[]>();
   const parents = new Set<string | undefined>();
   for (const top of ids.filter((id) => /^[0-9a-f]{64}$/.test(id))) {

@@ -11,6 +11,7 @@ import {
   rmdirSync,
   writeFileSync,
 } from "node:fs";
+import { readOrEmpty } from "../../../shared/node/optional-files.ts";
 import type { CgroupPaths } from "../usage/cgroup.ts";
 import type { Launch, LaunchLimits } from "./launch.ts";
 import { killGroup, namespaceInit, sendSignal } from "./task-folder-driver.ts";
@@ -102,11 +103,7 @@ export function wasOomKilled(taskId: string): boolean {
   const file = isVersion2
     ? `${ROOT}/${tail}/memory.events`
     : `${ROOT}/memory/${tail}/memory.oom_control`;
-  try {
-    return /^oom_kill [1-9]/m.test(readFileSync(file, "utf8"));
-  } catch {
-    return false;
-  }
+  return /^oom_kill [1-9]/m.test(readOrEmpty(file));
 }
 
 /** @param pid the task's first process */
@@ -129,11 +126,7 @@ export function killCgroup(taskId: string): void {
 }
 
 function processesOf(folder: string): readonly number[] {
-  try {
-    return readFileSync(`${folder}/cgroup.procs`, "utf8").split("\n").filter(Boolean).map(Number);
-  } catch {
-    return [];
-  }
+  return readOrEmpty(`${folder}/cgroup.procs`).split("\n").filter(Boolean).map(Number);
 }
 
 /** False while a dying process still holds it. */

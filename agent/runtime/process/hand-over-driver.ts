@@ -7,6 +7,7 @@
  */
 import type { BigIntStats } from "node:fs";
 import { chown, constants, type FileHandle, open, readdir } from "node:fs/promises";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 
 export interface HandOver {
   readonly uid: number;
@@ -74,10 +75,5 @@ class Walk {
 }
 
 async function openIfAny(path: Buffer): Promise<FileHandle | undefined> {
-  try {
-    return await open(path, O_PATH | constants.O_NOFOLLOW);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined; // a task removed it
-    throw error;
-  }
+  return await open(path, O_PATH | constants.O_NOFOLLOW).catch(unlessMissing); // a task removed it
 }

@@ -6,6 +6,7 @@ import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { isInLog, type LogChunk, type LogRequest, lastChunks } from "../runtime.ts";
 import { decodeRecord } from "./log-record.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 
 const NEWLINE = 10;
 const READ_BYTES = 64 * 1024;
@@ -79,13 +80,8 @@ class LogFile {
   }
 
   static async open(path: string): Promise<LogFile | null> {
-    try {
-      const handle = await open(path, "r");
-      return new LogFile(handle, await handle.stat());
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
-      throw error;
-    }
+    const handle = await open(path, "r").catch(unlessMissing);
+    return handle === undefined ? null : new LogFile(handle, await handle.stat());
   }
 
   /** Returns the next records, or undefined at the end of the file. */

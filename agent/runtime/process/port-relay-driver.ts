@@ -1,8 +1,4 @@
-/**
- * Relays published ports below 1024 to non-root tasks, which can't listen there. The task sees the
- * agent's address.
- */
-import { readFileSync } from "node:fs";
+import { readOrEmpty } from "../../../shared/node/optional-files.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { Forward } from "../../sockets/forward.ts";
@@ -20,11 +16,7 @@ export function isPrivileged(port: number): boolean {
 }
 
 function firstFreePort(): number {
-  try {
-    return Number(readFileSync(FIRST_FREE, "utf8"));
-  } catch {
-    return USUAL_FIRST_FREE;
-  }
+  return Number(readOrEmpty(FIRST_FREE) || USUAL_FIRST_FREE);
 }
 
 export class PortRelay {

@@ -7,6 +7,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { migrateProcessDocument } from "../../../shared/domain/migration/node-files/process-documents.ts";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
+import { readOrEmpty } from "../../../shared/node/optional-files.ts";
 import { outputOf } from "../../../shared/node/programs/run.ts";
 import { type ExitRecord, type Launch, SET_UP, type StartedRecord } from "./launch.ts";
 
@@ -68,12 +69,8 @@ export function startTicks(pid: number): string | null {
 
 /** Starts at the third field: the second may hold spaces and brackets. */
 export function statFields(pid: number): readonly string[] | null {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-  } catch {
-    return null;
-  }
+  const stat = readOrEmpty(`/proc/${pid}/stat`);
+  return stat === "" ? null : stat.slice(stat.lastIndexOf(")") + 2).split(" ");
 }
 
 export function sendSignal(pid: number, signal: NodeJS.Signals | number): void {
@@ -100,12 +97,7 @@ export function isKept({ bootId: boot, shim }: StartedRecord): boolean {
 }
 
 export function childrenOf(pid: number): readonly number[] {
-  try {
-    const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
-    return text.split(" ").filter(Boolean).map(Number);
-  } catch {
-    return [];
-  }
+  return readOrEmpty(`/proc/${pid}/task/${pid}/children`).split(" ").filter(Boolean).map(Number);
 }
 
 /** The child of `unshare`. */

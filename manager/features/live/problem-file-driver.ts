@@ -1,6 +1,7 @@
 /** Keeps this manager's last list of problems beside the history, so that a restart ends none. */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import type { Ciphers } from "../../raft/log/cipher.ts";
 import type { KeptProblems } from "../problems/source.ts";
 import { decodeFile, encodeFrame } from "./history-frames.ts";
@@ -14,8 +15,7 @@ export function readProblems(folder: string, ciphers: Ciphers): KeptProblems | u
     const [line] = decodeFile(ciphers, FILE, readFileSync(join(folder, FILE))).lines;
     return line === undefined ? undefined : (JSON.parse(line) as KeptProblems);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
+    return unlessMissing(error);
   }
 }
 

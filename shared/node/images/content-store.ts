@@ -23,6 +23,7 @@ import type { Readable } from "node:stream";
 import { ClusterError } from "../../util/errors.ts";
 import type { Digest } from "../../util/ids.ts";
 import { syncDirectory } from "../atomic-file.ts";
+import { unlessMissing } from "../optional-files.ts";
 
 export interface Content {
   /** Of the whole content, in bytes. */
@@ -71,12 +72,12 @@ export class ContentStore {
   }
 
   async sizeOf(digest: Digest): Promise<number | undefined> {
-    return (await found(stat(this.#pathOf(digest))))?.size;
+    return (await stat(this.#pathOf(digest)).catch(unlessMissing))?.size;
   }
 
   async open(digest: Digest, from = 0): Promise<Content | undefined> {
     // The file may be removed at any time; an open one stays readable.
-    const file = await found(open(this.#pathOf(digest), "r"));
+    const file = await open(this.#pathOf(digest), "r").catch(unlessMissing);
     if (file === undefined) return undefined;
     const { size } = await file.stat();
     const start = Math.min(from, size);
@@ -84,7 +85,7 @@ export class ContentStore {
   }
 
   async read(digest: Digest): Promise<Uint8Array | undefined> {
-    const file = await found(open(this.#pathOf(digest), "r"));
+    const file = await open(this.#pathOf(digest), "r").catch(unlessMissing);
     if (file === undefined) return undefined;
     try {
       return await file.readFile();
@@ -95,7 +96,7 @@ export class ContentStore {
 
   /** Delays its removal. */
   async touch(digest: Digest, nowMs: number): Promise<void> {
-    await found(utimes(this.#pathOf(digest), nowMs / 1000, nowMs / 1000));
+    await utimes(this.#pathOf(digest), nowMs / 1000, nowMs / 1000).catch(unlessMissing);
   }
 
   async remove(digest: Digest): Promise<void> {
@@ -103,10 +104,10 @@ export class ContentStore {
   }
 
   async list(): Promise<readonly StoredContent[]> {
-    const names = (await found(readdir(this.#contents))) ?? [];
+    const names = (await readdir(this.#contents).catch(unlessMissing)) ?? [];
     const contents = await Promise.all(
       names.map(async (name) => {
-        const facts = await found(stat(join(this.#contents, name)));
+        const facts = await stat(join(this.#contents, name)).catch(unlessMissing);
         const digest = `sha256:${name}` as Digest;
         return facts && { digest, size: facts.size, usedMs: facts.mtimeMs };
       }),
@@ -238,7 +239,7 @@ export class Upload {
 
   /** Reads the content from its start while it arrives. Ends with the commit, and fails without. */
   async *follow(): AsyncIterable<Uint8Array> {
-    let file = await found(open(this.#path, "r"));
+    let file = await open(this.#path, "r").catch(unlessMissing);
     try {
       for (let at = 0; ;) {
         const end = this.#end;
@@ -268,11 +269,3 @@ export class Upload {
   }
 }
 
-async function found<T>(result: Promise<T>): Promise<T | undefined> {
-  try {
-    return await result;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
-}

@@ -45,6 +45,7 @@ import {
   type ShimRequest,
   SOCKET_NAME,
 } from "./shim-protocol.ts";
+import { readOrEmpty } from "../../../../shared/node/optional-files.ts";
 
 /** For the output of children that outlive the process. */
 const DRAIN_MS = 1_000;
@@ -289,11 +290,7 @@ function exitCodeOf(code: number | null, signal: NodeJS.Signals | null): number 
 
 /** The task may have written to this file, too. */
 function setupError(folder: string): string {
-  try {
-    return readFileSync(join(folder, "error"), "utf8").trim().slice(-MAX_ERROR_CHARACTERS);
-  } catch {
-    return "";
-  }
+  return readOrEmpty(join(folder, "error")).trim().slice(-MAX_ERROR_CHARACTERS);
 }
 
 /** Accepts `SIGTERM`, `TERM` and `15`. */

@@ -5,6 +5,7 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rename, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import type { Disk, DiskFile } from "../disk.ts";
+import { unlessMissing } from "../../../../shared/node/optional-files.ts";
 
 class NodeFile implements DiskFile {
   readonly #handle: FileHandle;
@@ -79,7 +80,7 @@ export class NodeDisk implements Disk {
 
   async list(dir: string): Promise<readonly string[]> {
     const path = join(this.#root, dir);
-    const entries = (await readdir(path, { withFileTypes: true }).catch(noneIfMissing)) ?? [];
+    const entries = (await readdir(path, { withFileTypes: true }).catch(unlessMissing)) ?? [];
     const files = entries.filter((entry) => entry.isFile());
     return files.map(({ name }) => name).sort();
   }
@@ -94,7 +95,7 @@ export class NodeDisk implements Disk {
   }
 
   async readFile(path: string): Promise<Uint8Array | undefined> {
-    return readFile(join(this.#root, path)).catch(noneIfMissing);
+    return readFile(join(this.#root, path)).catch(unlessMissing);
   }
 
   rename(from: string, to: string): Promise<void> {
@@ -102,7 +103,7 @@ export class NodeDisk implements Disk {
   }
 
   async remove(path: string): Promise<void> {
-    await unlink(join(this.#root, path)).catch(noneIfMissing);
+    await unlink(join(this.#root, path)).catch(unlessMissing);
   }
 
   async syncDir(dir: string): Promise<void> {
@@ -115,7 +116,3 @@ export class NodeDisk implements Disk {
   }
 }
 
-function noneIfMissing(error: unknown): undefined {
-  if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
-  throw error;
-}
