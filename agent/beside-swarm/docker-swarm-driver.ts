@@ -29,21 +29,17 @@ export function engineOptions(config: SkepdConfig, runtime: Runtime): Pick<Entry
 /** Undefined if the engine is in no Swarm. */
 async function findDockerSwarm(engine: string): Promise<DockerSwarm | undefined> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const client = new EngineClient(engine);
-  try {
-    const { Swarm: info } = await client.call<{ Swarm?: SwarmInfo }>("GET", "/info", {}, signal);
-    if (!info || !isInSwarm(info)) return undefined;
-    const networks = await client.call<readonly EngineNetwork[]>("GET", "/networks", {}, signal);
-    return dockerSwarmOf({
-      info,
-      networks,
-      vxlanPort: await vxlanPort(networks.filter(isOverlay), signal),
-      hostPorts: await boundPorts(),
-      hostSubnets: hostNetworks(),
-    });
-  } finally {
-    client.close();
-  }
+  using client = new EngineClient(engine);
+  const { Swarm: info } = await client.call<{ Swarm?: SwarmInfo }>("GET", "/info", {}, signal);
+  if (!info || !isInSwarm(info)) return undefined;
+  const networks = await client.call<readonly EngineNetwork[]>("GET", "/networks", {}, signal);
+  return dockerSwarmOf({
+    info,
+    networks,
+    vxlanPort: await vxlanPort(networks.filter(isOverlay), signal),
+    hostPorts: await boundPorts(),
+    hostSubnets: hostNetworks(),
+  });
 }
 
 /** The engine keeps an overlay's device in a namespace that is named EPOCH-START_OF_ITS_ID. */

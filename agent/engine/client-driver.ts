@@ -14,8 +14,8 @@ import {
   SilenceError,
 } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import { negotiateApi, parseEngineAddress } from "./address.ts";
 import { jsonIn } from "../../shared/util/json.ts";
+import { negotiateApi, parseEngineAddress } from "./address.ts";
 
 /** The engine's refusal of a request. */
 export class EngineError extends ClusterError {
@@ -141,6 +141,10 @@ export class EngineClient {
 
   close(): void {
     this.#client.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   async #versioned(path: string, signal: AbortSignal): Promise<string> {

@@ -23,6 +23,7 @@ import type { Digest } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { HTTP_LIMITS } from "../http/messages-driver.ts";
+import { once } from "node:events";
 
 export interface RegistryOptions {
   readonly store: ContentStore;
@@ -78,15 +79,10 @@ export class Registry {
     return port;
   }
 
-  #listenAt(port: number): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen(port, "127.0.0.1", () => {
-        this.#server.off("error", reject);
-        resolve((this.#server.address() as AddressInfo).port);
-      });
-    });
-  }
+  async #listenAt(port: number): Promise<number> {
+ await once(this.#server.listen(port, "127.0.0.1"), "listening");
+ return (this.#server.address() as AddressInfo).port;
+ }
 
   close(): void {
     this.#server.close();

@@ -121,10 +121,7 @@ export class Supervisor<Running extends Child, Exit> {
   #launch(launch: Launch<Running, Exit>): Running {
     const { clock } = this.#options;
     const startedAt = clock.now();
-    let markExited = (): void => {};
-    const exited = new Promise<void>((resolve) => {
-      markExited = resolve;
-    });
+    const { promise: exited, resolve: markExited } = Promise.withResolvers<void>();
     const child = launch({
       ready: () => {
         if (this.#run === run && this.#phase === "starting") this.#phase = "up";

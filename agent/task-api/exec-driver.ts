@@ -1,5 +1,6 @@
 /** Runs commands beside process tasks, as `docker exec` does in containers. */
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { constants } from "node:os";
 import { BRIEF, outputOf } from "../../shared/node/programs/run.ts";
 import { type StartedProgram, startProgram } from "../../shared/node/programs/start.ts";
@@ -100,10 +101,7 @@ export class ExecSessions {
       session.exitCode = code ?? (signal === null ? -1 : SIGNALLED + constants.signals[signal]);
       this.#forgetLater(session);
     });
-    await new Promise<void>((resolve, reject) => {
-      child.once("spawn", resolve);
-      child.once("error", reject);
-    });
+    await once(child, "spawn");
     return child;
   }
 

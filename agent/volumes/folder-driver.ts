@@ -20,13 +20,13 @@ import {
   syncDirectory,
   writeFileAtomic,
 } from "../../shared/node/atomic-file.ts";
+import { unlessMissing } from "../../shared/node/optional-files.ts";
 import { outputOf } from "../../shared/node/programs/run.ts";
 import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
 import { survey } from "./survey-driver.ts";
-import { unlessMissing } from "../../shared/node/optional-files.ts";
 
 /** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
 export const folderIdOf: PathJob<string, string | undefined> = pathJob(
@@ -40,12 +40,8 @@ export const folderIdOf: PathJob<string, string | undefined> = pathJob(
 
 /** A missing folder is empty too. */
 export const isEmpty: PathJob<string, boolean> = pathJob("is empty", async (path: string) => {
-  const folder = await opendir(path).catch(unlessMissing);
-  try {
-    return ((await folder?.read()) ?? null) === null;
-  } finally {
-    await folder?.close();
-  }
+  await using folder = await opendir(path).catch(unlessMissing);
+  return ((await folder?.read()) ?? null) === null;
 });
 
 export const fileSystemOf: PathJob<string, { readonly type: number; readonly freeBytes: number }> =
@@ -109,7 +105,6 @@ export const HOST_DISK: Disk = {
   },
   namesIn: (path) => (existsSync(path) ? readdirSync(path).filter((name) => !isDraft(name)) : []),
 };
-
 
 /** Writes all changes of the folder's file system to its disk, including those made by `mmap`. */
 export async function flush(path: string, signal: AbortSignal): Promise<void> {

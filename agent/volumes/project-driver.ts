@@ -84,11 +84,7 @@ export async function matchesIndex(
 /** A container may put a pipe or a link in the file's place at any time. */
 async function readSmallFile(path: string): Promise<Buffer | undefined> {
   const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
-  const file = await open(path, flags).catch(unlessGone);
-  try {
-    const stats = await file?.stat();
-    return stats?.isFile() && stats.size <= MAX_READ_BYTES ? await file?.readFile() : undefined;
-  } finally {
-    await file?.close();
-  }
+  await using file = await open(path, flags).catch(unlessGone);
+  const stats = await file?.stat();
+  return stats?.isFile() && stats.size <= MAX_READ_BYTES ? await file?.readFile() : undefined;
 }

@@ -5,9 +5,8 @@
 import {
   copyFileSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   realpathSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
@@ -53,17 +52,14 @@ export async function buildExampleImage(
   script: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const root = mkdtempSync(join(tmpdir(), "skep-image-"));
-  try {
-    mkdirSync(join(root, "tmp"), { mode: 0o1777 });
-    mkdirSync(join(root, "etc"));
-    const node = placeNode(root);
-    copyFileSync(script, join(root, "server.mjs"));
-    writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/:/nologin\n");
-    await importTree(socketPath, root, tag, `CMD ["${node}", "/server.mjs"]`, signal);
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), "skep-image-"));
+  const root = folder.path;
+  mkdirSync(join(root, "tmp"), { mode: 0o1777 });
+  mkdirSync(join(root, "etc"));
+  const node = placeNode(root);
+  copyFileSync(script, join(root, "server.mjs"));
+  writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/:/nologin\n");
+  await importTree(socketPath, root, tag, `CMD ["${node}", "/server.mjs"]`, signal);
 }
 
 /** @returns the binary's path in the tree */

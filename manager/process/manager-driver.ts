@@ -99,11 +99,8 @@ class Manager implements RunningManager {
   #consensus: RunningConsensus | undefined;
   #succession: SuccessionLoop | undefined;
   #commitAtStart = 0;
-  #refuse: (end: ManagerEnd) => void = () => {};
   /** Resolves if the manager must not begin, although it answers its own node already. */
-  readonly #refused = new Promise<ManagerEnd>((resolve) => {
-    this.#refuse = resolve;
-  });
+  readonly #refused = Promise.withResolvers<ManagerEnd>();
   #live: LiveFeed | undefined;
   #backups: LocalBackups | undefined;
   #metrics: ManagerMetrics | undefined;
@@ -143,7 +140,7 @@ class Manager implements RunningManager {
   get stopped(): Promise<ManagerEnd> {
     const { consensus, succession } = this;
     return Promise.race([
-      this.#refused,
+      this.#refused.promise,
       succession.superseded.then((by): ManagerEnd => ({ kind: "superseded", by })),
       consensus.stopped.then(async (cause): Promise<ManagerEnd> => {
         if (cause.kind !== "removed") return cause;
@@ -280,7 +277,7 @@ class Manager implements RunningManager {
         })
         .catch((error: Error) => {
           reject(error);
-          if (!signal.aborted) this.#refuse({ kind: "failed", error });
+          if (!signal.aborted) this.#refused.resolve({ kind: "failed", error });
         });
     });
   }

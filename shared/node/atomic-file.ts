@@ -31,12 +31,8 @@ export async function readFileIfAny(path: string): Promise<string | undefined> {
 
 /** Makes renames and removals in a directory durable. */
 export async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+  await using directory = await open(path, "r");
+  await directory.sync();
 }
 
 async function writeDurably(path: string, data: string | Uint8Array, mode: number): Promise<void> {

@@ -67,21 +67,17 @@ export class LocalBackupFiles {
   }
 
   async *#read(name: string, cipher: AesGcmCipher): AsyncGenerator<Uint8Array> {
-    const file = await open(this.#path(name, "data"), "r");
-    try {
-      const { size } = await file.stat();
-      for (let at = 0; at < size;) {
-        const head = await file.read(Buffer.alloc(LENGTH_BYTES), 0, LENGTH_BYTES, at);
-        const length = Math.min(head.buffer.readUInt32LE(), size - at);
-        const { buffer } = await file.read(Buffer.alloc(length), 0, length, at + LENGTH_BYTES);
-        const plain = cipher.open(buffer, Buffer.from(`${at}`));
-        if (plain === undefined)
-          throw new ClusterError("DATA_LOSS", `the backup ${name} is damaged at byte ${at}`);
-        at += LENGTH_BYTES + length;
-        yield plain;
-      }
-    } finally {
-      await file.close();
+    await using file = await open(this.#path(name, "data"), "r");
+    const { size } = await file.stat();
+    for (let at = 0; at < size;) {
+      const head = await file.read(Buffer.alloc(LENGTH_BYTES), 0, LENGTH_BYTES, at);
+      const length = Math.min(head.buffer.readUInt32LE(), size - at);
+      const { buffer } = await file.read(Buffer.alloc(length), 0, length, at + LENGTH_BYTES);
+      const plain = cipher.open(buffer, Buffer.from(`${at}`));
+      if (plain === undefined)
+        throw new ClusterError("DATA_LOSS", `the backup ${name} is damaged at byte ${at}`);
+      at += LENGTH_BYTES + length;
+      yield plain;
     }
   }
 

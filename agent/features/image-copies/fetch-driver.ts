@@ -174,7 +174,7 @@ export class ImageFetcher {
     if (!session.connected) return follow(unanswered, signal);
     const [key, changed] = [randomUUID(), new AbortController()];
     let first: ImageAnswer | undefined;
-    let resolve = (_answer: ImageAnswer): void => {};
+    const { promise: answered, resolve } = Promise.withResolvers<ImageAnswer>();
     const listener = (answers: Rows<ImageAnswer>): void => {
       first ??= answers.get(key);
       if (first !== undefined) resolve(first);
@@ -183,10 +183,8 @@ export class ImageFetcher {
     const timer = clock.after(timeoutMs, () => resolve(unanswered));
     this.#listeners.add(listener);
     try {
-      const answer = await new Promise<ImageAnswer>((answered) => {
-        resolve = answered;
-        this.#topic.report(key, question);
-      });
+      this.#topic.report(key, question);
+      const answer = await answered;
       return await duringAll([signal, changed.signal], (during) =>
         bounded(clock, TRANSFER_TIMEOUT_MS, during, (bound) => follow(answer, bound)),
       );

@@ -97,12 +97,8 @@ const markAll = pathJob("mark files", async (paths: readonly string[], signal) =
 
 async function mark(path: string): Promise<void> {
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-  const file = await open(Buffer.from(path, "latin1"), flags);
-  try {
-    // The next write then changes the times again, so that the next backup sees it.
-    await file.datasync();
-    await file.chmod((await file.stat()).mode);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(Buffer.from(path, "latin1"), flags);
+  // The next write then changes the times again, so that the next backup sees it.
+  await file.datasync();
+  await file.chmod((await file.stat()).mode);
 }

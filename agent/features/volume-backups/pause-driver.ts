@@ -92,10 +92,7 @@ export class Pauser {
     for (let rival = this.#rivalOf(volumes); rival; rival = this.#rivalOf(volumes)) {
       await untilAborted(rival.ended, signal);
     }
-    let end = (): void => {};
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const pause = { volumes, ended };
     this.#present.add(pause);
     const early = new AbortController();

@@ -209,11 +209,9 @@ export class Restic {
     });
     const complaints: string[] = [];
     let isEnding = false;
-    let abandon = (): void => {};
-    const closed = new Promise<number | null>((resolve) => {
-      child.once("close", resolve);
-      abandon = () => resolve(null);
-    });
+    const { promise: closed, resolve } = Promise.withResolvers<number | null>();
+    child.once("close", resolve);
+    const abandon = (): void => resolve(null);
     let timer = clock.after(patienceMs, giveUp);
     function end(): void {
       if (isEnding) return;

@@ -1,6 +1,6 @@
 /** Reads which name servers a container uses. */
 import { constants } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { nameServersOf } from "../../../shared/domain/network/resolv-conf.ts";
 
 /** The container controls this file, so it may be huge or a pipe. */
@@ -8,16 +8,8 @@ const LONGEST = 4096;
 const MODE = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 export async function nameServersIn(pid: number): Promise<readonly string[]> {
-  let file: FileHandle;
-  try {
-    file = await open(`/proc/${pid}/root/etc/resolv.conf`, MODE);
-  } catch {
-    return []; // ended, or no such file
-  }
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(LONGEST), 0, LONGEST, 0);
-    return nameServersOf(buffer.toString("utf8", 0, bytesRead));
-  } finally {
-    await file.close();
-  }
+  await using file = await open(`/proc/${pid}/root/etc/resolv.conf`, MODE).catch(() => undefined);
+  if (file === undefined) return []; // ended, or no such file
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(LONGEST), 0, LONGEST, 0);
+  return nameServersOf(buffer.toString("utf8", 0, bytesRead));
 }

@@ -42,21 +42,17 @@ export async function thaw(target: PauseTarget): Promise<void> {
 }
 
 async function setPaused({ engine, id }: Container, paused: boolean): Promise<void> {
-  const client = new EngineClient(engine);
+  using client = new EngineClient(engine);
   const { signal } = new AbortController();
   const path = `/containers/${id}`;
-  try {
-    const found = await client.call<EngineContainer | undefined>(
-      "GET",
-      `${path}/json`,
-      { expected: [404] },
-      signal,
-    );
-    if (found?.State.Status !== (paused ? "running" : "paused")) return;
-    await client.call("POST", `${path}/${paused ? "pause" : "unpause"}`, {}, signal);
-  } finally {
-    client.close();
-  }
+  const found = await client.call<EngineContainer | undefined>(
+    "GET",
+    `${path}/json`,
+    { expected: [404] },
+    signal,
+  );
+  if (found?.State.Status !== (paused ? "running" : "paused")) return;
+  await client.call("POST", `${path}/${paused ? "pause" : "unpause"}`, {}, signal);
 }
 
 /** Repeats, because a process may fork before it stops, and finishes its system call first. */

@@ -21,13 +21,9 @@ const O_PATH = 0o10000000;
 
 export async function handOver(volume: string, to: HandOver, signal: AbortSignal): Promise<void> {
   // The operator may have moved the volume and left a link. No task can change that path.
-  const top = await open(volume, O_PATH);
-  try {
-    const { dev } = await top.stat({ bigint: true });
-    await new Walk(to, dev, signal).visit(top);
-  } finally {
-    await top.close();
-  }
+  await using top = await open(volume, O_PATH);
+  const { dev } = await top.stat({ bigint: true });
+  await new Walk(to, dev, signal).visit(top);
 }
 
 class Walk {
@@ -54,12 +50,8 @@ class Walk {
     if (!stats.isDirectory()) return;
     // As bytes, because a name need not be UTF-8.
     for (const name of await readdir(path, "buffer")) {
-      const child = await openIfAny(Buffer.concat([Buffer.from(`${path}/`), name]));
-      try {
-        if (child !== undefined) await this.visit(child);
-      } finally {
-        await child?.close();
-      }
+      await using child = await openIfAny(Buffer.concat([Buffer.from(`${path}/`), name]));
+      if (child !== undefined) await this.visit(child);
     }
   }
 

@@ -69,12 +69,8 @@ async function hostPath(path: string): Promise<HostPath | undefined> {
 
 /** The line after a script's `#!`; nothing for another program. */
 async function interpreterOf(program: string): Promise<readonly string[]> {
-  const file = await open(program).catch(() => undefined);
+  await using file = await open(program).catch(() => undefined);
   if (file === undefined) return [];
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(FIRST_LINE_BYTES));
-    return /^#!(.*)/.exec(buffer.toString("utf8", 0, bytesRead))?.slice(1) ?? [];
-  } finally {
-    await file.close();
-  }
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(FIRST_LINE_BYTES));
+  return /^#!(.*)/.exec(buffer.toString("utf8", 0, bytesRead))?.slice(1) ?? [];
 }

@@ -54,23 +54,18 @@ async function openKeys(): Promise<KeyRing | undefined> {
   return undefined;
 }
 
-interface Asked {
-  readonly resolve: (json: Uint8Array) => void;
-  readonly reject: (error: Error) => void;
-}
-const asked = new Map<number, Asked>();
+const asked = new Map<number, PromiseWithResolvers<Uint8Array>>();
 let lastSeq = 0;
 
 /** The main thread answers within the API's timeout. */
 function askUsage(request: LiveUsageRequest): Promise<Uint8Array> {
-  return new Promise((resolve, reject) => {
-    const seq = ++lastSeq;
-    asked.set(seq, { resolve, reject });
-    post({ kind: "ask-usage", seq, request });
-  });
+  const answer = Promise.withResolvers<Uint8Array>();
+  asked.set(++lastSeq, answer);
+  post({ kind: "ask-usage", seq: lastSeq, request });
+  return answer.promise;
 }
 
-function takeAsked(seq: number): Asked | undefined {
+function takeAsked(seq: number): PromiseWithResolvers<Uint8Array> | undefined {
   const one = asked.get(seq);
   asked.delete(seq);
   return one;

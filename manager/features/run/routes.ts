@@ -62,10 +62,7 @@ async function awaitChange(
   mark: string | null,
   signal: AbortSignal,
 ): Promise<void> {
-  let wake = (): void => {};
-  const woken = new Promise<void>((resolve) => {
-    wake = resolve;
-  });
+  const { promise: woken, resolve: wake } = Promise.withResolvers<void>();
   const isOwn = ({ table, before, after }: Change): boolean =>
     table === "task" ? (after ?? before).serviceId === id : (after ?? before).id === id;
   const { initial: stored, subscription } = store.watch(
@@ -74,7 +71,7 @@ async function awaitChange(
       if (reset || changes.some(isOwn)) wake();
     },
   );
-  signal.addEventListener("abort", wake, { once: true });
+  signal.addEventListener("abort", () => wake(), { once: true });
   if (!signal.aborted && stored !== undefined && statusOf(stored).Mark === mark) await woken;
   subscription.close();
 }

@@ -85,13 +85,9 @@ export class ContentStore {
   }
 
   async read(digest: Digest): Promise<Uint8Array | undefined> {
-    const file = await open(this.#pathOf(digest), "r").catch(unlessMissing);
+    await using file = await open(this.#pathOf(digest), "r").catch(unlessMissing);
     if (file === undefined) return undefined;
-    try {
-      return await file.readFile();
-    } finally {
-      await file.close();
-    }
+    return await file.readFile();
   }
 
   /** Delays its removal. */
@@ -268,4 +264,3 @@ export class Upload {
     await rm(this.#path, { force: true });
   }
 }
-

@@ -3,19 +3,13 @@
  * records their exit, and ends when it has no tasks and no client.
  */
 import "../../../../shared/node/close-inherited-files.ts";
-import {
-  closeSync,
-  constants,
-  existsSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { once } from "node:events";
+import { closeSync, constants, existsSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { Socket as NetSocket, type Socket } from "node:net";
 import { constants as os } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { readOrEmpty } from "../../../../shared/node/optional-files.ts";
 import { createServer } from "../../../../shared/node/owned/net.ts";
 import { BRIEF, runProgramSync } from "../../../../shared/node/programs/run.ts";
 import { type StartedProgram, startProgram } from "../../../../shared/node/programs/start.ts";
@@ -45,7 +39,6 @@ import {
   type ShimRequest,
   SOCKET_NAME,
 } from "./shim-protocol.ts";
-import { readOrEmpty } from "../../../../shared/node/optional-files.ts";
 
 /** For the output of children that outlive the process. */
 const DRAIN_MS = 1_000;
@@ -143,7 +136,7 @@ class Shim {
     });
     const startedMs = Date.now();
     try {
-      await spawned(child);
+      await once(child, "spawn");
     } finally {
       closeSync(outputs.stdout.write);
       closeSync(outputs.stderr.write);
@@ -271,13 +264,6 @@ function openOutputs(folder: string): Outputs {
     return { reader: new NetSocket({ fd: read, readable: true, writable: false }), write };
   };
   return { stdout: open(paths[0]), stderr: open(paths[1]) };
-}
-
-function spawned(child: StartedProgram): Promise<void> {
-  return new Promise((resolve, reject) => {
-    child.once("spawn", resolve);
-    child.once("error", reject);
-  });
 }
 
 function send(socket: Socket, message: ShimMessage): void {

@@ -1,6 +1,6 @@
 /** Uploads an image of an engine to a team's stack: only the layers that the stack lacks. */
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -88,24 +88,21 @@ export async function uploadImage(
   };
   const { Image: known } = await ask({});
   if (known !== undefined) return known;
-  const folder = await mkdtemp(join(tmpdir(), "skep-upload-"));
-  try {
-    // By id, because the name may move meanwhile.
-    const saved = await save(context, engine, EngineID, folder);
-    checkPlatform(Name, saved.platform, to.architectures);
-    for (let round = 0; ; round++) {
-      const { Image, Missing } = await ask({ Config: saved.config.toString("base64") });
-      if (Image !== undefined) return Image;
-      if (round === MAX_ROUNDS) {
-        throw new CliError(
-          EXIT.failed,
-          `${Name}: the manager keeps losing its layers. Does the address lead to several managers?`,
-        );
-      }
-      await sendLayers(context, to.stack, Name, saved, Missing);
+  await using scratch = await mkdtempDisposable(join(tmpdir(), "skep-upload-"));
+  const folder = scratch.path;
+  // By id, because the name may move meanwhile.
+  const saved = await save(context, engine, EngineID, folder);
+  checkPlatform(Name, saved.platform, to.architectures);
+  for (let round = 0; ; round++) {
+    const { Image, Missing } = await ask({ Config: saved.config.toString("base64") });
+    if (Image !== undefined) return Image;
+    if (round === MAX_ROUNDS) {
+      throw new CliError(
+        EXIT.failed,
+        `${Name}: the manager keeps losing its layers. Does the address lead to several managers?`,
+      );
     }
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+    await sendLayers(context, to.stack, Name, saved, Missing);
   }
 }
 

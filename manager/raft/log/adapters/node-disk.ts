@@ -4,8 +4,8 @@
  */
 import { type FileHandle, mkdir, open, readdir, readFile, rename, unlink } from "node:fs/promises";
 import { join } from "node:path";
-import type { Disk, DiskFile } from "../disk.ts";
 import { unlessMissing } from "../../../../shared/node/optional-files.ts";
+import type { Disk, DiskFile } from "../disk.ts";
 
 class NodeFile implements DiskFile {
   readonly #handle: FileHandle;
@@ -107,12 +107,7 @@ export class NodeDisk implements Disk {
   }
 
   async syncDir(dir: string): Promise<void> {
-    const handle = await open(join(this.#root, dir), "r");
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
+    await using handle = await open(join(this.#root, dir), "r");
+    await handle.sync();
   }
 }
-
