@@ -2,9 +2,10 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
 import { type ApiVersion, parseApiVersion } from "../../shared/domain/api/docker-api.ts";
-import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
+import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import type { ProxyAddress } from "../../shared/node/docker-client/connections.ts";
 import { DockerClient, type UpgradeAnswer } from "../../shared/node/docker-client/docker-client.ts";
+import type { SizeLimit } from "../../shared/node/read-bytes.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 
 export interface UpstreamRequest {

@@ -3,10 +3,11 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import { isVolumeName } from "../../shared/domain/volumes/copy-names.ts";
+import { untilClosed } from "../../shared/node/abort-with.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
 import { createServer } from "../../shared/node/owned/http.ts";
 import { conform, object, refuse, show, string } from "../../shared/util/document.ts";
-import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { readDocument, sendJson } from "../http/messages-driver.ts";
 import type { Images } from "./images-driver.ts";
@@ -101,11 +102,8 @@ export function serveNodeImages(
     const { pathname, searchParams } = new URL(request.url ?? "", "http://skepd");
     const handle = ANSWERS.get(`${request.method} ${pathname}`);
     if (handle === undefined) return content(request, response);
-    const gone = new AbortController();
-    response.once("close", () =>
-      gone.abort(new ClusterError("CANCELLED", "the manager disconnected")),
-    );
-    const value = await handle(images, searchParams, request, gone.signal);
+    const gone = untilClosed(response, "the manager");
+    const value = await handle(images, searchParams, request, gone);
     sendJson(response, value ?? null);
   };
   const server = createServer((request, response) => {

@@ -4,9 +4,11 @@
  * layers that are missing.
  */
 import { createHash, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
+import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parseDigest, parseManifest } from "../../shared/domain/images/image-manifest.ts";
+import { untilClosed } from "../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import {
   type ContentPath,
@@ -17,13 +19,13 @@ import {
 } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Upload } from "../../shared/node/images/content-store.ts";
 import { createServer } from "../../shared/node/owned/http.ts";
+import { readBytes } from "../../shared/node/read-bytes.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
-import { HTTP_LIMITS } from "../http/messages-driver.ts";
-import { once } from "node:events";
+import { HTTP_LIMITS, sendEmpty } from "../http/messages-driver.ts";
 
 export interface RegistryOptions {
   readonly store: ContentStore;
@@ -80,9 +82,9 @@ export class Registry {
   }
 
   async #listenAt(port: number): Promise<number> {
- await once(this.#server.listen(port, "127.0.0.1"), "listening");
- return (this.#server.address() as AddressInfo).port;
- }
+    await once(this.#server.listen(port, "127.0.0.1"), "listening");
+    return (this.#server.address() as AddressInfo).port;
+  }
 
   close(): void {
     this.#server.close();
@@ -136,15 +138,12 @@ export class Registry {
     const path = contentPathOf(request.url ?? "");
     // Only digests are known here. The engine asks for the tag before it pushes.
     if (path === undefined) return sendError(response, 404, "expected a digest");
-    const gone = new AbortController();
-    response.once("close", () =>
-      gone.abort(new ClusterError("CANCELLED", "the engine disconnected")),
-    );
+    const gone = untilClosed(response, "the engine");
     const from = startOf(request);
     const own = await store.open(path.digest, from);
     // A push leaves out the layers that are found here.
     const isPush = path.kind === "blobs" && request.method === "HEAD";
-    const found = own ?? (isPush ? undefined : await elsewhere(path, from, gone.signal));
+    const found = own ?? (isPush ? undefined : await elsewhere(path, from, gone));
     if (found === undefined) return sendError(response, 404, `no node has ${path.digest}`);
     await sendContent(request, response, path, found);
   }
@@ -175,9 +174,7 @@ export class Registry {
   }
 
   async #addManifest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const parts: Buffer[] = [];
-    for await (const part of request) parts.push(part);
-    const bytes = Buffer.concat(parts);
+    const bytes = await readBytes(request);
     parseManifest(bytes);
     const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}` as Digest;
     await this.#options.store.add(digest, [bytes]);
@@ -206,8 +203,4 @@ export class Registry {
 
 export function isDiskFull(error: unknown): boolean {
   return ["RESOURCE_EXHAUSTED", "ENOSPC", "EDQUOT"].includes(Object(error).code);
-}
-
-function sendEmpty(response: ServerResponse, status: number): void {
-  response.writeHead(status, { "Content-Length": 0 }).end();
 }

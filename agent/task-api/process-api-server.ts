@@ -34,6 +34,7 @@ import { DetachKeys } from "./detach-keys.ts";
 import { type Command, type ExecSession, ExecSessions, resizeTerminal } from "./exec-driver.ts";
 import { processList } from "./process-list-driver.ts";
 import { statsOf } from "./stats-driver.ts";
+import { untilClosed } from "../../shared/node/abort-with.ts";
 
 interface Call {
   readonly task: ServedTask;
@@ -153,18 +154,15 @@ export class ProcessApi {
     incoming: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const gone = new AbortController();
-    response.once("close", () =>
-      gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
-    );
+    const gone = untilClosed(response, "the client");
     try {
-      const call = callOf(task, incoming, gone.signal);
+      const call = callOf(task, incoming, gone);
       const answers = call.exec === "" ? this.#answers : this.#execAnswers;
       const answer = answers[`${incoming.method} ${call.action}`];
       if (answer === undefined) throw unsupported(call);
       await answer(call, response);
     } catch (error) {
-      if (gone.signal.aborted) return;
+      if (gone.aborted) return;
       if (response.headersSent) throw error;
       await sendRefusal(incoming, response, refusalOf(error));
     }
@@ -176,11 +174,8 @@ export class ProcessApi {
     socket: Duplex,
     head: Buffer,
   ): Promise<void> {
-    const gone = new AbortController();
-    socket.once("close", () =>
-      gone.abort(new ClusterError("CANCELLED", "the client disconnected")),
-    );
-    const call = callOf(task, incoming, gone.signal);
+    const gone = untilClosed(socket, "the client");
+    const call = callOf(task, incoming, gone);
     if (call.action === "forward") {
       await this.#running(task);
       return forwardToPort(incoming, socket, head, undefined);

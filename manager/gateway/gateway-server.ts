@@ -3,6 +3,7 @@ import type { IncomingMessage, RequestListener, ServerResponse } from "node:http
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { readRequest } from "../../shared/node/read-bytes.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { RouterPorts } from "../api/ports.ts";
 import type { ApiAnswer } from "../api/route.ts";
@@ -72,19 +73,8 @@ async function answerTo(
 
 async function readBody(request: IncomingMessage): Promise<Uint8Array> {
   const limit = setTimeout(() => request.destroy(), BODY_TIMEOUT_MS);
-  const parts: Buffer[] = [];
-  let size = 0;
   try {
-    for await (const part of request.iterator({ destroyOnReturn: false })) {
-      size += part.length;
-      if (size > MAX_BODY_BYTES) {
-        throw new ClusterError(
-          "INVALID_ARGUMENT",
-          `body: expected at most ${MAX_BODY_BYTES} bytes`,
-        );
-      }
-      parts.push(part);
-    }
+    return await readRequest(request, MAX_BODY_BYTES);
   } catch (error) {
     if (error instanceof ClusterError) throw error;
     throw new ClusterError("INVALID_ARGUMENT", `body: interrupted: ${messageOf(error)}`, {
@@ -93,7 +83,6 @@ async function readBody(request: IncomingMessage): Promise<Uint8Array> {
   } finally {
     clearTimeout(limit);
   }
-  return Buffer.concat(parts);
 }
 
 async function send(

@@ -1,4 +1,6 @@
 import { setMaxListeners } from "node:events";
+import type { Writable } from "node:stream";
+import { ClusterError } from "../util/errors.ts";
 
 /**
  * Aborts `controller` with the first of `sources`. Every user must abort it in the end, which ends
@@ -31,4 +33,11 @@ export async function duringAll<T>(
   } finally {
     end.abort();
   }
+}
+
+/** Returns a signal that aborts when a response or a socket closes. `who` is like "the client". */
+export function untilClosed(connection: Pick<Writable, "once">, who: string): AbortSignal {
+  const gone = new AbortController();
+  connection.once("close", () => gone.abort(new ClusterError("CANCELLED", `${who} disconnected`)));
+  return gone.signal;
 }

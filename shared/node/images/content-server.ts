@@ -13,8 +13,10 @@ import {
 import type { Clock } from "../../util/clock.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import type { Digest } from "../../util/ids.ts";
+import { untilClosed } from "../abort-with.ts";
 import { systemClock } from "../clock.ts";
 import { LeasedSlots } from "../leased-slots.ts";
+import { readBytes } from "../read-bytes.ts";
 import { Slots } from "../slots.ts";
 import type { Content, ContentStore } from "./content-store.ts";
 
@@ -57,10 +59,7 @@ export function serveContent(
       transfer: new Slots(1),
       short: new Slots(1),
     }));
-    const gone = new AbortController();
-    response.once("close", () =>
-      gone.abort(new ClusterError("CANCELLED", "the node disconnected")),
-    );
+    const signal = untilClosed(response, "the node");
     const path = contentPathOf(request.url ?? "");
     const answer = async (): Promise<void> => {
       if (path === undefined) return sendError(response, 404, "page not found");
@@ -68,7 +67,6 @@ export function serveContent(
       if (found === undefined) sendError(response, 404, `${path.digest} is not here`);
       else await sendContent(request, response, path, found);
     };
-    const { signal } = gone;
     const isShort = request.method === "HEAD" || path?.kind !== "blobs";
     const done = isShort
       ? own.short.run(signal, answer)
@@ -124,9 +122,7 @@ async function readAll({ size, stream }: Content): Promise<Buffer> {
     stream.destroy();
     throw new ClusterError("INVALID_ARGUMENT", `manifest: ${size} bytes: expected at most 4 MB`);
   }
-  const parts: Buffer[] = [];
-  for await (const part of stream) parts.push(part);
-  return Buffer.concat(parts);
+  return readBytes(stream);
 }
 
 /** In the registry protocol's form. */

@@ -9,9 +9,10 @@ import type {
 import { pipeline } from "node:stream/promises";
 import { noRoute } from "../../domain/api/refusals.ts";
 import type { UiRole } from "../../domain/objects.ts";
-import { parseJson, refuse } from "../../util/document.ts";
+import { parseJson } from "../../util/document.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
+import { readRequest } from "../read-bytes.ts";
 import type { Login } from "./logins.ts";
 import { requireAvailabilityOnly } from "./node-update.ts";
 import type { PageParts } from "./page-server.ts";
@@ -29,7 +30,7 @@ export async function logIn(
   incoming: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const { token } = Object(parseJson(await readBody(incoming, MAX_TOKEN_BYTES)));
+  const { token } = Object(parseJson(await readRequest(incoming, MAX_TOKEN_BYTES)));
   const { session, login } = await visitors.logIn(incoming.socket, token);
   const { name, role, expiresMs } = login;
   const { remoteAddress: address } = incoming.socket;
@@ -67,7 +68,7 @@ async function callAs(
   const upstream = parts.upstream.as(login, socket);
   const signal = goneSignal(response, login.over);
   const changes = method !== "GET";
-  const body = changes ? await readBody(incoming, MAX_BODY_BYTES) : Buffer.alloc(0);
+  const body = changes ? await readRequest(incoming, MAX_BODY_BYTES) : Buffer.alloc(0);
   if (changes) {
     socket.setTimeout(CHANGE_TIMEOUT_MS);
     await requireAvailabilityOnly(upstream, path, body, signal);
@@ -111,17 +112,6 @@ export async function sendAsset(
     signal: goneSignal(response),
   });
   await relay(answer, response, ASSET_HEADERS);
-}
-
-async function readBody(incoming: IncomingMessage, most: number): Promise<Uint8Array> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  for await (const part of incoming.iterator({ destroyOnReturn: false })) {
-    size += part.length;
-    if (size > most) refuse("body", `expected at most ${most} bytes`);
-    parts.push(part);
-  }
-  return Buffer.concat(parts);
 }
 
 async function relay(

@@ -6,10 +6,11 @@ import type { Duplex } from "node:stream";
 import { CALLER_HEADER, formatApiCaller } from "../../domain/api/api-caller.ts";
 import type { ErrorReason } from "../../util/error-reason.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
-import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
+import { isRefusal, readRefusal, readText } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";
 import { type ApiRequest, DockerClient } from "../docker-client/docker-client.ts";
 import { peerAddress } from "../listener/peer-address.ts";
+import type { SizeLimit } from "../read-bytes.ts";
 import { withTimeout } from "../with-timeout.ts";
 import type { Login } from "./logins.ts";
 

@@ -6,12 +6,15 @@ import { request as httpRequest } from "../owned/http.ts";
 import { request as httpsRequest } from "../owned/https.ts";
 import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
 import { jsonIn } from "../../util/json.ts";
+import { readBytes } from "../read-bytes.ts";
 
 export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source {
   return {
     ask: async (signal) => {
       const response = await post(question, endpoint, signal);
-      return valueIn(response.statusCode ?? 0, await textOf(response));
+      const tooLong = (): Error => new Error("the answer is too long: expected one number");
+ const answer = await readBytes(response, { maxBytes: MAX_ANSWER_BYTES, tooLong });
+ return valueIn(response.statusCode ?? 0, answer.toString());
     },
     close: () => {},
   };
@@ -45,16 +48,6 @@ function post(
   });
 }
 
-async function textOf(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_ANSWER_BYTES) throw new Error("the answer is too long: expected one number");
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
-}
 
 interface QueryAnswer {
   readonly error?: unknown;
