@@ -1,11 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { formatHostPort } from "../../shared/util/host-port.ts";
 import type { AddressRequest } from "../membership/lifecycle.ts";
-import {
-  type AddressContext,
-  formatHostPort,
-  type InterfaceAddress,
-  resolveAddresses,
-} from "./addresses.ts";
+import { type AddressContext, type InterfaceAddress, resolveAddresses } from "./addresses.ts";
 
 const on = (name: string, address: string, internal = false): InterfaceAddress => ({
   interface: name,

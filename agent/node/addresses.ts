@@ -1,6 +1,6 @@
 /** Chooses a node's listen, advertise and data path addresses, by Swarm's rules. */
 import { ClusterError } from "../../shared/util/errors.ts";
-import { bareHost, portOf } from "../../shared/util/host-port.ts";
+import { bareHost, formatHostPort, type HostPort, portOf } from "../../shared/util/host-port.ts";
 import { parseIp } from "../../shared/util/ip.ts";
 import type { AddressRequest } from "../membership/lifecycle.ts";
 import type { StoredAddresses } from "./phase.ts";
@@ -14,11 +14,6 @@ export interface InterfaceAddress {
   readonly family: "IPv4" | "IPv6";
   readonly internal: boolean;
   readonly cidr?: string | null;
-}
-
-export interface HostPort {
-  readonly host: string;
-  readonly port: number;
 }
 
 export const ADDRESS_NAMES = ["listenAddr", "advertiseAddr", "dataPathAddr"] as const;
@@ -252,10 +247,6 @@ export function spelledHost(text: string, port: number): string | undefined {
   if (text === "") return undefined;
   const found = splitHostPort(text, 0, BAD_ADVERTISE);
   return found.port === port ? found.host : undefined;
-}
-
-export function formatHostPort({ host, port }: HostPort): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 function splitHostPort(text: string, defaultPort: number, refusal: string): HostPort {

@@ -9,7 +9,7 @@ import {
 import type { OverlayAbility } from "../../shared/domain/network/public-links.ts";
 import { createServer } from "../../shared/node/owned/net.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import { portOf } from "../../shared/util/host-port.ts";
+import { formatHostPort, portOf } from "../../shared/util/host-port.ts";
 import type {
   AddressRequest,
   PresentAddresses,
@@ -19,7 +19,6 @@ import { checkManager } from "./adapters/ca-client.ts";
 import {
   type AddressContext,
   changeAddresses,
-  formatHostPort,
   type InterfaceAddress,
   type OwnAddresses,
   parseRemote,

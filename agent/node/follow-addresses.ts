@@ -10,12 +10,11 @@
  * | D   | was on a device before                              | is gone                        |
  * | E   | was never on a device, as behind NAT                | stays                          |
  */
-import { bareHost, portOf } from "../../shared/util/host-port.ts";
+import { bareHost, formatHostPort, portOf } from "../../shared/util/host-port.ts";
 import { contains, parseCidr, parseIp } from "../../shared/util/ip.ts";
 import {
   ADDRESS_NAMES,
   type AddressName,
-  formatHostPort,
   type InterfaceAddress,
   isLinkLocal,
 } from "./addresses.ts";

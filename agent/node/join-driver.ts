@@ -8,7 +8,7 @@ import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import { portOf } from "../../shared/util/host-port.ts";
+import { formatHostPort, portOf } from "../../shared/util/host-port.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerAddr, SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
@@ -20,7 +20,7 @@ import {
   mayHelpElsewhere,
 } from "./adapters/ca-client.ts";
 import { writeState } from "./adapters/state-file.ts";
-import { formatHostPort, type OwnAddresses, parseRemote, storedAddresses } from "./addresses.ts";
+import { type OwnAddresses, parseRemote, storedAddresses } from "./addresses.ts";
 import type { StoredNode } from "./phase.ts";
 
 export interface Joined {

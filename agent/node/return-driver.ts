@@ -11,6 +11,7 @@ import { sleep } from "../../shared/node/sleep.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import { formatHostPort } from "../../shared/util/host-port.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
@@ -21,7 +22,7 @@ import {
   readmitNode,
 } from "./adapters/ca-client.ts";
 import { setRaftStateAside, wayOutOf, writeState } from "./adapters/state-file.ts";
-import { changeAddresses, formatHostPort, parseRemote } from "./addresses.ts";
+import { changeAddresses, parseRemote } from "./addresses.ts";
 import { addressContext, type EntryOptions } from "./entry-driver.ts";
 import type { Joined } from "./join-driver.ts";
 import type { ClusterMember } from "./member-driver.ts";

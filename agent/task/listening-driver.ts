@@ -9,8 +9,9 @@ import { type TaskError, taskError } from "../../shared/domain/task-reasons/word
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
+import type { HostPort } from "../../shared/util/host-port.ts";
 import type { ContainerNetworking, Observed } from "../runtime/runtime.ts";
-import { type Dial, dialDirectly, type TaskPort } from "../sockets/dial/dial-driver.ts";
+import { type Dial, dialDirectly } from "../sockets/dial/dial-driver.ts";
 import { tcpPortsOf } from "../sockets/listening-driver.ts";
 import { elsewhereThan } from "../sockets/listening-ports.ts";
 
@@ -32,7 +33,7 @@ export function listenersOf(
   spec: ServiceSpec,
   { siteAddress: host, networks }: ContainerNetworking,
   { ports }: Pick<Observed, "ports">,
-): readonly TaskPort[] {
+): readonly HostPort[] {
   if (host === undefined) return [];
   // A process has a port of its host for each port that the label names.
   const mapped = networks.length === 0 ? ports.filter(({ protocol }) => protocol === "tcp") : [];
@@ -45,7 +46,7 @@ export function listenersOf(
 /** Has no bound, because the task may be healthy. `skep.update.timeout` ends such an update. */
 export async function awaitListeners(
   { clock, dial = dialDirectly, pid }: Waiter,
-  listeners: readonly TaskPort[],
+  listeners: readonly HostPort[],
   onReason: (error: TaskError) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -64,12 +65,12 @@ export async function awaitListeners(
   }
 }
 
-async function reasonOf({ port }: TaskPort, pid: number | undefined): Promise<ListeningReason> {
+async function reasonOf({ port }: HostPort, pid: number | undefined): Promise<ListeningReason> {
   if (!pid) return notListening(port);
   return notListening(port, elsewhereThan(await tcpPortsOf(pid), port));
 }
 
-async function accepts(dial: Dial, listener: TaskPort): Promise<boolean> {
+async function accepts(dial: Dial, listener: HostPort): Promise<boolean> {
   const socket = await dial(listener);
   socket?.destroy();
   return socket !== undefined;

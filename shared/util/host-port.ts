@@ -1,5 +1,10 @@
 /** Takes apart an address that has a port, and puts one together. */
 
+export interface HostPort {
+  readonly host: string;
+  readonly port: number;
+}
+
 /** `[::1]:2377` ⇒ `::1` */
 export function bareHost(hostPort: string): string {
   return hostPort.slice(0, hostPort.lastIndexOf(":")).replace(/^\[|\]$/g, "");
@@ -11,4 +16,8 @@ export function portOf(hostPort: string): number {
 
 export function joinHostPort(host: string, port: number): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+export function formatHostPort({ host, port }: HostPort): string {
+  return joinHostPort(host, port);
 }

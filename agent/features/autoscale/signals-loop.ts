@@ -12,10 +12,10 @@ import {
 } from "../../../shared/features/autoscale/signals-topic.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { QuestionsLoop } from "../../../shared/node/signal-sources/questions-loop.ts";
-import type { Endpoint } from "../../../shared/node/signal-sources/source.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import type { HostPort } from "../../../shared/util/host-port.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import type { UsageSample } from "../../runtime/runtime.ts";
@@ -105,7 +105,7 @@ export class SignalsLoop {
   }
 
   /** The node reaches a container of its own through the bridge of any of its overlays. */
-  async #locate({ taskId, question }: QuestionOrder, signal: AbortSignal): Promise<Endpoint> {
+  async #locate({ taskId, question }: QuestionOrder, signal: AbortSignal): Promise<HostPort> {
     const { model, worker, runtime } = this.#node;
     const { host: name, port } = question.url;
     const [address] = [...model.membersOf(taskId)].flatMap(({ addresses }) => addresses);

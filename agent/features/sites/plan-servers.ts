@@ -1,5 +1,6 @@
 /** Decides which servers a backend should have, and the commands that lead there. */
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
+import type { HostPort } from "../../../shared/util/host-port.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { NetworkMember } from "../../network/model.ts";
 import type { ObservedServer } from "./haproxy/answers.ts";
@@ -31,12 +32,7 @@ export interface PoolView {
   readonly backup: string | undefined;
 }
 
-interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
-
-export interface UsedTask extends Endpoint {
+export interface UsedTask extends HostPort {
   readonly taskId: TaskId;
 }
 
@@ -94,7 +90,7 @@ export function taskAt(serverName: string): UsedTask | undefined {
 function endpointOf(
   { addresses, hostAddr, hostPorts }: NetworkMember,
   port: number,
-): Endpoint | undefined {
+): HostPort | undefined {
   if (hostAddr === "") return addresses[0] === undefined ? undefined : { host: addresses[0], port };
   const mapped = hostPorts.find((one) => one.targetPort === port && one.protocol === "tcp");
   return { host: hostAddr, port: mapped?.publishedPort ?? port };

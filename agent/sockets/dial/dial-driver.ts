@@ -2,18 +2,14 @@
 import type { Socket } from "node:net";
 import { limitConnect } from "../../../shared/node/limit-connect.ts";
 import { connect } from "../../../shared/node/owned/net.ts";
-
-export interface TaskPort {
-  readonly host: string;
-  readonly port: number;
-}
+import type { HostPort } from "../../../shared/util/host-port.ts";
 
 /**
  * Resolves with undefined unless the task accepts within a second. The socket has read nothing, and
  * the caller must listen for its errors.
  * @param mustTry rejects if this node could not ask the task
  */
-export type Dial = (to: TaskPort, mustTry?: boolean) => Promise<Socket | undefined>;
+export type Dial = (to: HostPort, mustTry?: boolean) => Promise<Socket | undefined>;
 
 const CONNECT_TIMEOUT_MS = 1_000;
 

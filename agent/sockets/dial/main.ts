@@ -1,7 +1,9 @@
 /** Runs in the engine's network namespace, and hands its parent a socket for each request. */
-import { dialDirectly, type TaskPort } from "./dial-driver.ts";
 
-async function answer({ id, ...to }: TaskPort & { readonly id: number }): Promise<void> {
+import type { HostPort } from "../../../shared/util/host-port.ts";
+import { dialDirectly } from "./dial-driver.ts";
+
+async function answer({ id, ...to }: HostPort & { readonly id: number }): Promise<void> {
   const socket = await dialDirectly(to);
   // A socket that fails before it is sent arrives as none.
   process.send?.(id, socket);

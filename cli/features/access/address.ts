@@ -5,8 +5,9 @@ import {
   DEFAULT_ACCESS_PORT,
   type PortStatus,
 } from "../../../shared/features/access/api.ts";
-import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
+import type { PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { sh } from "../../../shared/util/command-line.ts";
+import { formatHostPort } from "../../../shared/util/host-port.ts";
 import { parseIp } from "../../../shared/util/ip.ts";
 import { usageError } from "../../base/units.ts";
 
@@ -27,7 +28,7 @@ export function parseAddress(
 }
 
 export function hostOf(address: PeerAddress): string {
-  return `tcp://${formatPeer(address)}`;
+  return `tcp://${formatHostPort(address)}`;
 }
 
 /**

@@ -7,8 +7,9 @@ import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { fingerprintOfCa } from "../../../shared/node/fingerprint.ts";
 import { FileTooLarge, readInputFile } from "../../../shared/node/input-file.ts";
-import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
+import type { PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { formatHostPort } from "../../../shared/util/host-port.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { usageError } from "../../base/units.ts";
@@ -73,7 +74,7 @@ async function fetchCa(
   fingerprint: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const where = formatPeer(address);
+  const where = formatHostPort(address);
   const socket = connect({ ...address, ca: [], rejectUnauthorized: false });
   try {
     await once(socket, "secureConnect", { signal: withTimeout(signal, TIMEOUT_MS) }).catch(

@@ -6,7 +6,7 @@ import {
   PORT_PATH,
   type PortStatus,
 } from "../../../shared/features/access/api.ts";
-import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
+import { formatHostPort } from "../../../shared/util/host-port.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, renderRows } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -85,7 +85,7 @@ function statusText({ Port: port, Names, Fingerprint, Managers }: PortStatus): s
   if (port === undefined) return OFF;
   const rowOf = ({ Node, Address: host, State, Error: error }: ManagerPort) => ({
     Node,
-    Address: formatPeer({ host, port }),
+    Address: formatHostPort({ host, port }),
     State: error === undefined ? State : `${State}: ${error}`,
   });
   const facts = factLines(13, [

@@ -4,7 +4,7 @@ import { Argument, type Command } from "commander";
 import { LOGINS_PATH, PORT_PATH, type TrustSettings } from "../../../shared/features/access/api.ts";
 import { fingerprintOfCa } from "../../../shared/node/fingerprint.ts";
 import { readInputText } from "../../../shared/node/input-file.ts";
-import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
+import { formatHostPort } from "../../../shared/util/host-port.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -81,12 +81,12 @@ async function trust(
   });
   const address = usualAddress(status, api.target.name);
   for (const warning of [...Warnings, ...addressWarnings(status, address)]) warn(context, warning);
-  const [Host, Fingerprint] = [formatPeer(address), fingerprintOfCa(CA)];
+  const [Host, Fingerprint] = [formatHostPort(address), fingerprintOfCa(CA)];
   const Audience = Trust.Audience ?? Fingerprint;
   if (options.json === true) {
     return context.write(`${JSON.stringify({ ...Login, Host, Fingerprint, Audience })}\n`);
   }
-  const managers = jobAddresses(status, address).map(formatPeer).join(",");
+  const managers = jobAddresses(status, address).map(formatHostPort).join(",");
   const audience = Trust.Audience === undefined ? "" : ` --audience ${shellWord(Audience)}`;
   const loginAt = (hosts: string): string =>
     `skep login ${shellWord(hosts)} --fingerprint ${Fingerprint}${audience}`;

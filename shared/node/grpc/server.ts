@@ -11,8 +11,9 @@ import {
 import type { Caller } from "../../domain/api/caller.ts";
 import { checkProtocol } from "../../domain/version.ts";
 import { ClusterError } from "../../util/errors.ts";
+import { formatHostPort } from "../../util/host-port.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
-import { formatPeer, originOf } from "../listener/peer-address.ts";
+import { originOf } from "../listener/peer-address.ts";
 import { SharedSlots } from "../listener/shared-slots.ts";
 import { Tickets } from "../listener/tickets.ts";
 import {
@@ -173,7 +174,7 @@ export class GrpcServer extends ServedMethods {
   ): void {
     const path = headers[":path"] ?? "";
     const { from } = client;
-    const peer = formatPeer(from);
+    const peer = formatHostPort(from);
     try {
       const { protocol, skepVersion } = versionsIn(headers);
       this.#options.admit?.(path, client.caller, skepVersion);

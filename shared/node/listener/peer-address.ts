@@ -16,12 +16,8 @@ export function peerAddress(host: string, port: number): PeerAddress {
 }
 
 /** Connections of one origin share their places and turns. */
-export function originOf({ host }: PeerAddress): string {
+export function originOf({ host }: Pick<PeerAddress, "host">): string {
   const ip = parseIp(host);
   if (ip === undefined || ip.width === 32) return host;
   return formatIp(networkOf({ ...ip, prefix: IPV6_SITE_BITS }));
-}
-
-export function formatPeer({ host, port }: PeerAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

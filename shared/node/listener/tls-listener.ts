@@ -9,6 +9,7 @@ import type { Server, Socket } from "node:net";
 import type { SecureContextOptions, TLSSocket, Server as TlsServer } from "node:tls";
 import type { Caller } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
+import { formatHostPort } from "../../util/host-port.ts";
 import type { Logger } from "../../util/logger.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
 import { createServer } from "../owned/net.ts";
@@ -18,7 +19,7 @@ import { callerOfPeer, type TlsKeys } from "../tls-keys.ts";
 import { Arrival } from "./arrival.ts";
 import { HandshakeQueue, type QueueLimits } from "./handshake-queue.ts";
 import { OpenConnections } from "./open-connections.ts";
-import { formatPeer, type PeerAddress, peerAddress } from "./peer-address.ts";
+import { type PeerAddress, peerAddress } from "./peer-address.ts";
 
 export interface TlsConnection {
   readonly socket: TLSSocket;
@@ -143,7 +144,7 @@ export class TlsListener {
     const { host, port } = this.#options;
     return new Promise((resolve, reject) => {
       const failed = (cause: Error): void => {
-        const message = `cannot listen on ${formatPeer({ host, port })}: ${cause.message}`;
+        const message = `cannot listen on ${formatHostPort({ host, port })}: ${cause.message}`;
         reject(new ClusterError("UNAVAILABLE", message, { cause }));
       };
       this.#tcp.once("error", failed);

@@ -3,7 +3,8 @@
  * the oldest one of the address with the most, so that a flood cannot lock out other clients.
  */
 import type { Socket } from "node:net";
-import { formatPeer, originOf, type PeerAddress, peerAddress } from "../listener/peer-address.ts";
+import { formatHostPort } from "../../util/host-port.ts";
+import { originOf, type PeerAddress, peerAddress } from "../listener/peer-address.ts";
 import { SharedSlots } from "../listener/shared-slots.ts";
 
 export class UnknownConnections {
@@ -31,14 +32,14 @@ export class UnknownConnections {
   }
 
   #take(peer: PeerAddress, socket: Socket): void {
-    this.#sockets.set(formatPeer(peer), socket);
-    const evicted = this.#slots.take(originOf(peer), formatPeer(peer));
+    this.#sockets.set(formatHostPort(peer), socket);
+    const evicted = this.#slots.take(originOf(peer), formatHostPort(peer));
     this.#sockets.get(evicted ?? "")?.destroy();
   }
 
   #remove(peer: PeerAddress): void {
-    this.#slots.giveBack(originOf(peer), formatPeer(peer));
-    this.#sockets.delete(formatPeer(peer));
+    this.#slots.giveBack(originOf(peer), formatHostPort(peer));
+    this.#sockets.delete(formatHostPort(peer));
   }
 }
 

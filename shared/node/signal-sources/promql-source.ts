@@ -2,19 +2,20 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { PromqlQuestion } from "../../features/autoscale/signals-topic.ts";
+import type { HostPort } from "../../util/host-port.ts";
+import { jsonIn } from "../../util/json.ts";
 import { request as httpRequest } from "../owned/http.ts";
 import { request as httpsRequest } from "../owned/https.ts";
-import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
-import { jsonIn } from "../../util/json.ts";
 import { readBytes } from "../read-bytes.ts";
+import { MAX_ANSWER_BYTES, type Source } from "./source.ts";
 
-export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source {
+export function openPromql(question: PromqlQuestion, endpoint: HostPort): Source {
   return {
     ask: async (signal) => {
       const response = await post(question, endpoint, signal);
       const tooLong = (): Error => new Error("the answer is too long: expected one number");
- const answer = await readBytes(response, { maxBytes: MAX_ANSWER_BYTES, tooLong });
- return valueIn(response.statusCode ?? 0, answer.toString());
+      const answer = await readBytes(response, { maxBytes: MAX_ANSWER_BYTES, tooLong });
+      return valueIn(response.statusCode ?? 0, answer.toString());
     },
     close: () => {},
   };
@@ -23,7 +24,7 @@ export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source
 /** A redirect is not followed, because it could lead the password to another server. */
 function post(
   { url, query, password }: PromqlQuestion,
-  endpoint: Endpoint,
+  endpoint: HostPort,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const login = Buffer.from(`${url.user}:${password ?? ""}`).toString("base64");
@@ -48,12 +49,10 @@ function post(
   });
 }
 
-
 interface QueryAnswer {
   readonly error?: unknown;
   readonly data?: { readonly resultType?: unknown; readonly result?: unknown };
 }
-
 
 function valueIn(status: number, text: string): number {
   if (status === 401 || status === 403) {

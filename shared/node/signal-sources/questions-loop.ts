@@ -7,10 +7,11 @@ import {
 } from "../../features/autoscale/signals-topic.ts";
 import type { Clock } from "../../util/clock.ts";
 import { messageOf } from "../../util/errors.ts";
+import type { HostPort } from "../../util/host-port.ts";
 import { plainLine } from "../../util/plain-text.ts";
 import { sleep } from "../sleep.ts";
 import { bounded } from "../with-timeout.ts";
-import type { Endpoint, Source } from "./source.ts";
+import type { Source } from "./source.ts";
 
 /** A job that waits for its first worker should not wait long. A query may be costly. */
 const PAUSE_MS: Readonly<Record<Question["signal"], number>> = { redis: 1_000, promql: 2_000 };
@@ -25,7 +26,7 @@ export interface Asked {
 export interface QuestionsOptions<Order extends Asked> {
   readonly clock: Clock;
   /** Says where the order's server listens. It may throw an error for the service's user. */
-  readonly locate: (order: Order, signal: AbortSignal) => Endpoint | Promise<Endpoint>;
+  readonly locate: (order: Order, signal: AbortSignal) => HostPort | Promise<HostPort>;
   /** Gets undefined when the question is withdrawn. */
   readonly onAnswer: (key: string, order: Order, answer: Answer | undefined) => void;
 }
@@ -82,7 +83,7 @@ export class QuestionsLoop<Order extends Asked> {
 }
 
 /** A cluster without such signals never loads these clients. */
-async function openSource(question: Question, endpoint: Endpoint): Promise<Source> {
+async function openSource(question: Question, endpoint: HostPort): Promise<Source> {
   return question.signal === "redis"
     ? (await import("./redis-source.ts")).openRedis(question, endpoint)
     : (await import("./promql-source.ts")).openPromql(question, endpoint);

@@ -2,8 +2,9 @@
 import { isIP } from "node:net";
 import { Redis } from "ioredis";
 import type { RedisQuestion } from "../../features/autoscale/signals-topic.ts";
+import type { HostPort } from "../../util/host-port.ts";
 import { untilAborted } from "../until-aborted.ts";
-import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
+import { MAX_ANSWER_BYTES, type Source } from "./source.ts";
 
 /** Where Redis does not know a group's lag, the entries are read and counted, up to this many. */
 const MAX_COUNTED = 1_000;
@@ -11,7 +12,7 @@ const PAGE = 50;
 
 type Call = (command: string, ...args: readonly (string | number)[]) => Promise<unknown>;
 
-export function openRedis(question: RedisQuestion, endpoint: Endpoint): Source {
+export function openRedis(question: RedisQuestion, endpoint: HostPort): Source {
   const { url, password } = question;
   const redis = new Redis({
     ...endpoint,

@@ -1,10 +1,5 @@
 /** A server that answers one question of a load signal, again and again. */
 
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
-
 export interface Source {
   /** Rejects with an error whose message is for the service's user. */
   ask(signal: AbortSignal): Promise<number>;

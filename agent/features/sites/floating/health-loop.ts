@@ -5,11 +5,12 @@ import { HEALTH_PATH, HEALTHY_TEXT } from "../../../../shared/features/sites/rou
 import { get } from "../../../../shared/node/owned/http.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
-import type { Dial, TaskPort } from "../../../sockets/dial/dial-driver.ts";
+import type { HostPort } from "../../../../shared/util/host-port.ts";
+import type { Dial } from "../../../sockets/dial/dial-driver.ts";
 
 export interface HealthOptions {
   readonly dial: Dial;
-  readonly edge: TaskPort;
+  readonly edge: HostPort;
   readonly clock: Clock;
 }
 

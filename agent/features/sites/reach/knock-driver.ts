@@ -5,7 +5,8 @@
 import { abortWith } from "../../../../shared/node/abort-with.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
-import type { Dial, TaskPort } from "../../../sockets/dial/dial-driver.ts";
+import type { HostPort } from "../../../../shared/util/host-port.ts";
+import type { Dial } from "../../../sockets/dial/dial-driver.ts";
 
 export interface KnockPorts {
   readonly dial: Dial;
@@ -17,7 +18,7 @@ export type KnockOutcome = "reacted" | "silent" | "unconnected";
 
 export async function knock(
   { dial, clock, signal }: KnockPorts,
-  to: TaskPort,
+  to: HostPort,
   waitMs: number,
 ): Promise<KnockOutcome> {
   const socket = await dial(to);

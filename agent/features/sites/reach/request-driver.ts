@@ -5,7 +5,7 @@ import type { HttpRoute } from "../../../../shared/features/sites/route.ts";
 import { request } from "../../../../shared/node/owned/http.ts";
 import { connect } from "../../../../shared/node/owned/http2.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
-import type { TaskPort } from "../../../sockets/dial/dial-driver.ts";
+import type { HostPort } from "../../../../shared/util/host-port.ts";
 import type { KnockPorts } from "./knock-driver.ts";
 import type { Reply } from "./outage.ts";
 
@@ -14,7 +14,7 @@ const HEADERS = { "user-agent": "Skep", accept: "*/*", "x-forwarded-proto": "htt
 
 export async function askTask(
   { dial, clock, signal }: KnockPorts,
-  to: TaskPort,
+  to: HostPort,
   route: HttpRoute,
 ): Promise<Reply> {
   const socket = await dial(to);

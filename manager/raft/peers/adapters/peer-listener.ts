@@ -3,10 +3,11 @@
 import type { TLSSocket } from "node:tls";
 import type { Caller } from "../../../../shared/domain/api/caller.ts";
 import { notRunning } from "../../../../shared/domain/api/refusals.ts";
-import { formatPeer, type PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
+import type { PeerAddress } from "../../../../shared/node/listener/peer-address.ts";
 import { type TlsConnection, TlsListener } from "../../../../shared/node/listener/tls-listener.ts";
 import type { TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { ClusterError, type ErrorCode } from "../../../../shared/util/errors.ts";
+import { formatHostPort } from "../../../../shared/util/host-port.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { RepeatedWarning } from "../../../../shared/util/repeated-warning.ts";
 import type { MemberAddress } from "../../membership.ts";
@@ -104,7 +105,7 @@ export class PeerListener {
       return;
     }
     const { nodeId } = caller;
-    const stream = new PeerStream(socket, formatPeer(from), MAX_HELLO_BYTES);
+    const stream = new PeerStream(socket, formatHostPort(from), MAX_HELLO_BYTES);
     const silent = setTimeout(() => {
       stream.fail(new ClusterError("DEADLINE_EXCEEDED", "no hello in time"));
     }, HELLO_MS);
@@ -131,13 +132,17 @@ export class PeerListener {
   #sendAway({ socket, caller, from }: TlsConnection, why: ClusterError): void {
     this.#tell(caller, from, why);
     const open = this.#connections.get(socket)?.stream;
-    (open ?? new PeerStream(socket, formatPeer(from), 0)).fail(why);
+    (open ?? new PeerStream(socket, formatHostPort(from), 0)).fail(why);
   }
 
   #tell(caller: Caller, from: PeerAddress, { code, message: reason }: ClusterError): void {
     const node = caller.kind === "node" ? caller.nodeId : "";
     if (code === "UNAVAILABLE" && !this.#isUnknownForLong(node)) return;
-    this.#refusals.warn(`${code} ${node || from.host}`, { node, from: formatPeer(from), reason });
+    this.#refusals.warn(`${code} ${node || from.host}`, {
+      node,
+      from: formatHostPort(from),
+      reason,
+    });
   }
 
   /** A new member may connect shortly before this manager hears of it. */
