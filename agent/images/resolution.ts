@@ -1,5 +1,6 @@
 /** The outcome of the search for an image, and the answers of `GET /distribution/NAME/json`. */
 
+import type { Platform } from "../../shared/domain/specs/platform.ts";
 import type { Candidate, RegistryWord } from "./choose-image.ts";
 import type { NameReport } from "./name-report.ts";
 
@@ -20,11 +21,6 @@ export interface Resolution {
   readonly failure?: string;
   readonly reports: readonly NameReport[];
   readonly warnings: readonly string[];
-}
-
-export interface Platform {
-  readonly Architecture?: string;
-  readonly OS?: string;
 }
 
 interface Distribution {

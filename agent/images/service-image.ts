@@ -3,13 +3,14 @@
 import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import type { Platform } from "../../shared/domain/specs/platform.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, list, map, object, refuse, show, string } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import { HOST_IMAGE } from "../runtime/process/process-plan.ts";
 import { describe, toUse } from "./choose-image.ts";
-import { type Platform, platformsOf, type Resolution, wordOf } from "./resolution.ts";
+import { platformsOf, type Resolution, wordOf } from "./resolution.ts";
 
 export interface ServiceImage {
   readonly image: string;

@@ -10,6 +10,8 @@ import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import type { VolumeOwner } from "../../shared/domain/volumes/volume-identity.ts";
+import type { OutputLine } from "../../shared/node/docker-frames.ts";
+import type { LogRequest } from "../../shared/node/docker-query.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { PausableTask, Resume } from "./pause/pauses.ts";
@@ -168,24 +170,9 @@ export interface UsageSample {
   readonly oomKills?: number;
 }
 
-export interface LogChunk {
-  readonly stream: "stdout" | "stderr";
-  readonly timestampMs: Instant;
-  readonly timestampNanos: number;
+export interface LogChunk extends OutputLine {
   /** The log driver's attributes, URL-encoded: `ENV=x,LABEL=y`. */
   readonly attributes?: string;
-  readonly data: Uint8Array;
-}
-
-export interface LogRequest {
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly follow: boolean;
-  /** -1: all lines. */
-  readonly tail: number;
-  readonly sinceMs: Instant;
-  /** 0: no end. `tail` counts the lines before it. */
-  readonly untilMs: Instant;
 }
 
 export function isInLog(chunk: LogChunk, request: LogRequest): boolean {

@@ -7,8 +7,14 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
 import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/api/docker-api.ts";
+import { untilClosed } from "../../shared/node/abort-with.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
-import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
+import {
+  booleanOf,
+  type LogRequest,
+  logRequestOf,
+  refuse,
+} from "../../shared/node/docker-query.ts";
 import { createServer } from "../../shared/node/owned/http.ts";
 import { whenClosed } from "../../shared/node/owned/when-closed.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
@@ -26,7 +32,7 @@ import { forwardToPort } from "../http/task-port/forward-driver.ts";
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";
-import type { LogRequest, Observed } from "../runtime/runtime.ts";
+import type { Observed } from "../runtime/runtime.ts";
 import type { ServedTask } from "../session/task-streams.ts";
 import { readFiles, statPath, writeFiles } from "./container-files.ts";
 import { describeProcess } from "./describe-process.ts";
@@ -34,7 +40,6 @@ import { DetachKeys } from "./detach-keys.ts";
 import { type Command, type ExecSession, ExecSessions, resizeTerminal } from "./exec-driver.ts";
 import { processList } from "./process-list-driver.ts";
 import { statsOf } from "./stats-driver.ts";
-import { untilClosed } from "../../shared/node/abort-with.ts";
 
 interface Call {
   readonly task: ServedTask;
@@ -315,15 +320,6 @@ function callOf(task: ServedTask, incoming: IncomingMessage, signal: AbortSignal
 function unsupported({ action, incoming }: Call): ClusterError {
   const words = `${incoming.method} ${action}: a task that runs as a process has no such call`;
   return new ClusterError("UNIMPLEMENTED", words);
-}
-
-function logRequestOf(query: URLSearchParams): LogRequest {
-  const stdout = booleanOf(query, "stdout");
-  const stderr = booleanOf(query, "stderr");
-  if (!stdout && !stderr) {
-    refuse("stdout, stderr", "Bad parameters: you must choose at least one stream");
-  }
-  return { stdout, stderr, ...logRangeOf(query) };
 }
 
 /** From now on, unless the client asks for the log as well. */

@@ -6,6 +6,7 @@ import type { PlanReport, WhyReport } from "../../shared/domain/api/plan-report.
 import type { Task } from "../../shared/domain/objects.ts";
 import type { Indispensable, LossReport, SoleImage } from "../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../shared/features/sites/floating/address-report.ts";
+import type { LogRequest } from "../../shared/node/docker-query.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -27,22 +28,11 @@ export interface LogSelector {
   readonly taskIds: readonly string[];
 }
 
-export interface LogOptions {
-  readonly stdout: boolean;
-  readonly stderr: boolean;
-  readonly follow: boolean;
-  /** -1 for all. */
-  readonly tail: number;
-  readonly sinceMs: Instant;
-  /** 0: no end. `tail` counts the lines before it. */
-  readonly untilMs: Instant;
-}
-
 export interface LogReader {
   /** Reports gaps as `warning`. */
   read(
     selector: LogSelector,
-    options: LogOptions,
+    options: LogRequest,
     signal: AbortSignal,
   ): AsyncIterable<{ readonly lines: readonly LogLine[]; readonly warning?: string }>;
 }

@@ -6,12 +6,12 @@ import {
   booleanOf,
   filtersOf,
   instantOf,
-  logRangeOf,
-  refuse,
+  type LogRequest,
+  logRequestOf,
 } from "../../shared/node/docker-query.ts";
 import type { LogLine } from "../api/log-types.ts";
 import { lookUp, lookUpTask } from "../api/lookup.ts";
-import type { GatewayPorts, LogOptions, LogSelector } from "../api/ports.ts";
+import type { GatewayPorts, LogSelector } from "../api/ports.ts";
 import {
   type ApiAnswer,
   type ApiRequest,
@@ -23,25 +23,11 @@ import {
 import { encodeEvent, eventMatches } from "./event-filter.ts";
 import { specOf } from "./render-task.ts";
 
-function logOptions(request: ApiRequest<string>): LogOptions {
-  const { query } = request;
-  const stdout = booleanOf(query, "stdout");
-  const stderr = booleanOf(query, "stderr");
-  if (!stdout && !stderr) {
-    refuse("stdout, stderr", "Bad parameters: you must choose at least one stream");
-  }
-  return {
-    stdout,
-    stderr,
-    ...logRangeOf(query),
-  };
-}
-
 function streamLogs(
   request: ApiRequest<string>,
   ports: GatewayPorts,
   source: { readonly selector: LogSelector; readonly tty: boolean },
-  options: LogOptions,
+  options: LogRequest,
 ): ApiAnswer {
   const format: LineFormat = {
     multiplexed: !source.tty,
@@ -59,7 +45,7 @@ function streamLogs(
 async function* logChunks(
   ports: GatewayPorts,
   selector: LogSelector,
-  options: LogOptions,
+  options: LogRequest,
   format: LineFormat & { readonly details: (line: LogLine) => string },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
@@ -90,7 +76,7 @@ function detailsOf({ nodeId, serviceId, taskId }: LogLine, attributes: string | 
 }
 
 const serviceLogs: Handler = async (request, ports) => {
-  const options = logOptions(request);
+  const options = logRequestOf(request.query);
   const source = await read(ports, request.signal, (tx) => {
     const service = lookUp(tx, "service", idOf(request));
     return {
@@ -102,7 +88,7 @@ const serviceLogs: Handler = async (request, ports) => {
 };
 
 const taskLogs: Handler = async (request, ports) => {
-  const options = logOptions(request);
+  const options = logRequestOf(request.query);
   const source = await read(ports, request.signal, (tx) => {
     const task = lookUpTask(tx, idOf(request));
     return {

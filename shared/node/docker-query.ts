@@ -70,8 +70,13 @@ export interface LogRange {
   readonly tail: number;
   /** 0: from the start. */
   readonly sinceMs: Instant;
-  /** 0: no end. */
+  /** 0: no end. `tail` counts the lines before it. */
   readonly untilMs: Instant;
+}
+
+export interface LogRequest extends LogRange {
+  readonly stdout: boolean;
+  readonly stderr: boolean;
 }
 
 export function logRangeOf(query: QueryReader<"follow" | "since" | "tail" | "until">): LogRange {
@@ -79,6 +84,17 @@ export function logRangeOf(query: QueryReader<"follow" | "since" | "tail" | "unt
   const untilMs = instantOf(query, "until") ?? 0;
   if (follow && untilMs > 0) refuse("until", "expected no end for a log that is followed");
   return { follow, tail: tailOf(query), sinceMs: instantOf(query, "since") ?? 0, untilMs };
+}
+
+export function logRequestOf(
+  query: QueryReader<"follow" | "since" | "stderr" | "stdout" | "tail" | "until">,
+): LogRequest {
+  const stdout = booleanOf(query, "stdout");
+  const stderr = booleanOf(query, "stderr");
+  if (!stdout && !stderr) {
+    refuse("stdout, stderr", "Bad parameters: you must choose at least one stream");
+  }
+  return { stdout, stderr, ...logRangeOf(query) };
 }
 
 /** -1 for all. */

@@ -3,13 +3,14 @@
  * so that a slow reader delays only itself. All share a rate limit, which protects the tasks.
  */
 import type { skep } from "../../../proto/messages.ts";
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { Allowance } from "../../../shared/util/allowance.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import type { LogChunk, LogRequest, Runtime } from "../../runtime/runtime.ts";
+import type { LogChunk, Runtime } from "../../runtime/runtime.ts";
 import type {
   LogSubscription,
   LogSubscriptions,

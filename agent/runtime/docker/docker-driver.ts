@@ -2,6 +2,7 @@
 
 import { uptime } from "node:os";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { LeasedSlots } from "../../../shared/node/leased-slots.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
@@ -28,7 +29,6 @@ import { Kills } from "../kills.ts";
 import { type PausableTask, Pauses, type Resume } from "../pause/pauses.ts";
 import {
   type LogChunk,
-  type LogRequest,
   type Observed,
   PartRemoved,
   type RunnableTask,

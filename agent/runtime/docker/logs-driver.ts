@@ -1,10 +1,12 @@
 /** Reads a container's log from its engine. */
+
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import type { EngineContainer } from "../../engine/engine-types.ts";
 import { startOfOldestFile } from "../log-rotation-driver.ts";
-import { type LogChunk, type LogRequest, lastChunks } from "../runtime.ts";
+import { type LogChunk, lastChunks } from "../runtime.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
 
 const SILENCE_MS = 60_000;

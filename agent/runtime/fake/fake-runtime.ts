@@ -4,6 +4,7 @@
  */
 
 import { hostPortsOfTask } from "../../../shared/domain/network/port-bindings.ts";
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -14,7 +15,6 @@ import {
   type HealthStatus,
   isInLog,
   type LogChunk,
-  type LogRequest,
   type Observed,
   PartRemoved,
   type RunnableTask,

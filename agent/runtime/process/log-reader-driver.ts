@@ -2,11 +2,12 @@
 import type { Stats } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
-import { isInLog, type LogChunk, type LogRequest, lastChunks } from "../runtime.ts";
+import { isInLog, type LogChunk, lastChunks } from "../runtime.ts";
 import { decodeRecord } from "./log-record.ts";
-import { unlessMissing } from "../../../shared/node/optional-files.ts";
 
 const NEWLINE = 10;
 const READ_BYTES = 64 * 1024;

@@ -6,6 +6,7 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ContainerHook } from "../../../shared/domain/spec.ts";
+import type { LogRequest } from "../../../shared/node/docker-query.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
@@ -22,7 +23,6 @@ import { startOfOldestFile } from "../log-rotation-driver.ts";
 import { type PausableTask, Pauses, type Resume } from "../pause/pauses.ts";
 import {
   type LogChunk,
-  type LogRequest,
   type Observed,
   type RunnableTask,
   type Runtime,
