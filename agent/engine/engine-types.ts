@@ -73,6 +73,7 @@ export interface EngineEvent {
     readonly ID?: string;
     readonly Attributes?: Readonly<Record<string, string>> | null;
   };
+  readonly timeNano?: number;
 }
 
 export interface EngineInfo {

@@ -10,6 +10,7 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import { imagePath } from "../engine/image-reference.ts";
 import type { PullRecords } from "../runtime/docker/image-sources.ts";
 import {
@@ -24,7 +25,7 @@ import {
   subjectOf,
   withoutImage,
 } from "./brought.ts";
-import { type EngineImage, type EngineImageEvent, timeOf } from "./record-origins.ts";
+import { type EngineImage, timeOf } from "./record-origins.ts";
 
 export interface BroughtImagesOptions {
   readonly engine: EngineClient;
@@ -93,13 +94,13 @@ export class BroughtImages implements PullRecords {
   }
 
   /** Gives up every image that somebody else has pulled, pushed, tagged, loaded or built. */
-  note(events: readonly EngineImageEvent[]): Promise<void> {
+  note(events: readonly EngineEvent[]): Promise<void> {
     const foreign = events.filter((event) => !this.#claim(event)).map(subjectOf);
     return this.#change((ledger) => foreign.reduce(withoutImage, ledger));
   }
 
   /** True if a pull of Skep's explains the event. */
-  #claim(event: EngineImageEvent): boolean {
+  #claim(event: EngineEvent): boolean {
     if (event.Action !== "pull") return false;
     const [key, atMs] = [subjectOf(event), timeOf(event)];
     const pulls = this.#pulls.filter(

@@ -5,10 +5,10 @@ import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import { localName } from "../engine/image-reference.ts";
 import { neededKeys } from "./brought.ts";
 import { BroughtImages } from "./brought-driver.ts";
-import type { EngineImageEvent } from "./record-origins.ts";
 
 const LIFE_MS = 60_000;
 const sha = (digit: string): string => `sha256:${digit.repeat(64)}`;
@@ -22,7 +22,7 @@ let clock: HandClock;
 let images: Map<string, Set<string>>;
 let containers: string[];
 /** What the engine has reported, and `brought` has not heard yet. */
-let events: EngineImageEvent[];
+let events: EngineEvent[];
 let brought: BroughtImages;
 
 async function call(method: string, path: string): Promise<unknown> {

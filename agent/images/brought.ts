@@ -3,8 +3,9 @@
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, list, map, number, object, string } from "../../shared/util/document.ts";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
-import type { EngineImage, EngineImageEvent } from "./record-origins.ts";
+import type { EngineImage } from "./record-origins.ts";
 
 export interface BroughtImage {
   /** The tags and digests that it had after Skep's last pull. Any other name is a user's. */
@@ -63,8 +64,9 @@ export function applyPull(
 }
 
 /** Returns the key or the id of the image that an event is about. */
-export function subjectOf({ Action, Actor }: EngineImageEvent): string {
-  const { ID: actor = "", Attributes: { name = "", imageID = "" } = {} } = Actor ?? {};
+export function subjectOf({ Action, Actor }: EngineEvent): string {
+  const { ID: actor = "", Attributes } = Actor ?? {};
+  const { name = "", imageID = "" } = Attributes ?? {};
   // Podman gives an id without its algorithm, and has the reference of a transfer in `name`.
   const isPodmans = actor === "" || /^[0-9a-f]{64}$/.test(actor);
   if (Action === "pull" || Action === "push") return keyOf(isPodmans ? name : actor);

@@ -10,6 +10,7 @@ import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import { imagePath } from "../engine/image-reference.ts";
 import type { NameReport } from "./name-report.ts";
 import {
@@ -25,7 +26,6 @@ import {
   applyEvents,
   digestsOf,
   type EngineImage,
-  type EngineImageEvent,
   IMAGE_ACTIONS,
   mayBePushed,
   namesOf,
@@ -35,7 +35,7 @@ import {
 export interface OriginsOptions {
   readonly file: string;
   /** Gets each event once, before the book has it. */
-  readonly onEvents?: (events: readonly EngineImageEvent[]) => Promise<void> | undefined;
+  readonly onEvents?: (events: readonly EngineEvent[]) => Promise<void> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -56,7 +56,7 @@ export class Origins {
   #book: OriginBook | undefined;
   #saved = "";
   /** Events that the book does not have yet, by their time. */
-  readonly #pending = new Map<number, EngineImageEvent>();
+  readonly #pending = new Map<number, EngineEvent>();
 
   constructor(options: OriginsOptions) {
     this.#options = options;
@@ -130,7 +130,7 @@ export class Origins {
         const request = { query: { filters: FILTERS }, timeoutMs: 0 };
         const response = await engine.stream("GET", "/events", request, signal);
         reconciler.wake();
-        for await (const event of jsonLines<EngineImageEvent>(response)) {
+        for await (const event of jsonLines<EngineEvent>(response)) {
           if (this.#note(event)) reconciler.wake();
         }
       } catch (error) {
@@ -141,7 +141,7 @@ export class Origins {
   }
 
   /** @returns whether the event is about an image */
-  #note(event: EngineImageEvent): boolean {
+  #note(event: EngineEvent): boolean {
     const matters = event.Type === "image" || event.Action === "commit";
     if (matters) this.#pending.set(timeOf(event), event);
     return matters;
@@ -167,7 +167,7 @@ export class Origins {
       response.destroy();
       response = await eventsUntil(engineMs);
     }
-    for await (const event of jsonLines<EngineImageEvent>(response)) this.#note(event);
+    for await (const event of jsonLines<EngineEvent>(response)) this.#note(event);
     for (const atMs of this.#pending.keys()) {
       if (atMs <= afterMs || atMs === cursorMs) this.#pending.delete(atMs);
     }
@@ -178,7 +178,7 @@ export class Origins {
     const book = await this.#open();
     await this.#readPastEvents(engine, book);
     let images: readonly EngineImage[] = [];
-    let events: readonly EngineImageEvent[] = [];
+    let events: readonly EngineEvent[] = [];
     for (let lists = 0; lists < MOST_LISTS; lists++) {
       events = [...this.#pending].sort(([a], [b]) => a - b).map(([, event]) => event);
       images = await this.#list(engine, book);

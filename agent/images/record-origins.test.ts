@@ -1,5 +1,6 @@
 /** The events are those of Docker 28.5, with both image stores, and of Podman 5.8. */
 import { describe, expect, test } from "vitest";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import {
   applySighting,
   decodeBook,
@@ -10,12 +11,7 @@ import {
   type OriginBook,
   withRecord,
 } from "./origin.ts";
-import {
-  applyEvents,
-  type EngineImage,
-  type EngineImageEvent,
-  mayBePushed,
-} from "./record-origins.ts";
+import { applyEvents, type EngineImage, mayBePushed } from "./record-origins.ts";
 
 const HEX = "1".repeat(64);
 const ID = `sha256:${HEX}`;
@@ -36,7 +32,7 @@ function record(
   image: EngineImage | undefined,
   isPodman = false,
 ): OriginBook {
-  const events = steps.map(([Action, id, name = id], at): EngineImageEvent => {
+  const events = steps.map(([Action, id, name = id], at): EngineEvent => {
     const timeNano = (Math.max(book.cursorMs, 10_000) + (at + 1) * 1_000) * 1e6;
     return Action === "commit"
       ? { Type: "container", Action, Actor: { Attributes: { imageID: id } }, timeNano }

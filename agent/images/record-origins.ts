@@ -6,6 +6,7 @@
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { isBuildTag } from "../../shared/domain/images/own-builds.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import type { EngineEvent } from "../engine/engine-types.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import { isPushName } from "./image-names.ts";
 import {
@@ -25,16 +26,6 @@ export interface EngineImage {
   readonly Metadata?: { readonly LastTagTime?: string };
 }
 
-export interface EngineImageEvent {
-  readonly Type?: string;
-  readonly Action?: string;
-  readonly Actor?: {
-    readonly ID?: string;
-    readonly Attributes?: Readonly<Record<string, string>>;
-  };
-  readonly timeNano?: number;
-}
-
 /** What an engine holds after its last event. */
 export interface EngineState {
   readonly images: readonly EngineImage[];
@@ -46,7 +37,7 @@ export const IMAGE_ACTIONS: readonly string[] = [
   ...["create", "build", "import", "commit", "load", "loadfromarchive", "tag", "pull", "push"],
 ];
 
-export function timeOf({ timeNano = 0 }: EngineImageEvent): Instant {
+export function timeOf({ timeNano = 0 }: EngineEvent): Instant {
   return timeNano / 1e6;
 }
 
@@ -100,10 +91,10 @@ class Recorder {
     );
   }
 
-  apply(event: EngineImageEvent): void {
-    const { Type: type, Action: action, Actor: { ID: actor = "", Attributes = {} } = {} } = event;
+  apply(event: EngineEvent): void {
+    const { Type: type, Action: action, Actor: { ID: actor = "", Attributes } = {} } = event;
     const atMs = timeOf(event);
-    const { name = "", imageID = "" } = Attributes;
+    const { name = "", imageID = "" } = Attributes ?? {};
     // Podman leaves out the algorithm, and gives a build's id as its name.
     const id = (actor || name).replace(/^(?=[0-9a-f]{64}$)/, "sha256:");
     if (type === "container" && action === "commit") this.#make(imageID, "committed");
@@ -217,7 +208,7 @@ class Recorder {
 /** @param events those after the book's cursor, oldest first */
 export function applyEvents(
   book: OriginBook,
-  events: readonly EngineImageEvent[],
+  events: readonly EngineEvent[],
   engine: EngineState,
 ): OriginBook {
   const recorder = new Recorder(book, engine);

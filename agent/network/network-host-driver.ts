@@ -8,15 +8,12 @@ import { lstatSync, mkdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { networkHostId } from "../../shared/node/network-host.ts";
-import { networkNamespaceOf } from "./network-namespace-driver.ts";
-import { createShared, SHARED_FOLDER } from "./shared-file-driver.ts";
 import { unlessMissing } from "../../shared/node/optional-files.ts";
+import { type NetworkNamespace, networkNamespaceOf } from "./network-namespace-driver.ts";
+import { createShared, SHARED_FOLDER } from "./shared-file-driver.ts";
 
-export interface NetworkHost {
-  readonly id: string;
+export interface NetworkHost extends NetworkNamespace {
   readonly secret: string;
-  /** Set if the namespace is not the agent's own. */
-  readonly pid: string | undefined;
 }
 
 const OTHERS_WRITE = 0o022;

@@ -24,8 +24,8 @@ import {
   isSameVolume,
   markedIdentity,
   markOf,
-  type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
+import type { Transfer } from "../../shared/features/volume-moves/transfer-topic.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import {
   type NewVolume,
@@ -45,13 +45,6 @@ export interface VolumeFolder extends RuntimeVolume {
   readonly path: string;
   /** Undefined if the folder is missing. */
   readonly folderId: string | undefined;
-}
-
-/** One volume's part in a move or a restore. */
-export interface Transfer {
-  readonly transferId: string;
-  readonly volume: string;
-  readonly team?: VolumeOwner;
 }
 
 export interface Adoption extends Transfer {

@@ -14,23 +14,16 @@ import { type LocalPage, openPage } from "../page/page.ts";
 import { ownerOf, writeClusterFile } from "./cluster-file.ts";
 import { answers } from "./engine-image.ts";
 import { deployExample, prepareExample } from "./example.ts";
-import type { LocalNode, LocalPlan } from "./plan.ts";
+import type { LocalNode, LocalOptions, LocalPlan } from "./plan.ts";
 import { planLocal } from "./plan.ts";
 import type { RunningNode } from "./processes.ts";
 import { checkPorts, hasEnded, kill, startNode } from "./processes.ts";
 import { takeDownFolder } from "./take-down.ts";
 import { until } from "./wait.ts";
 
-export interface UpOptions {
-  readonly folder: string;
-  readonly managers: number;
-  readonly workers: number;
-  readonly prefix: string;
+export interface UpOptions extends LocalOptions {
   /** A unix socket, `auto` or `none`. */
   readonly engine: string;
-  readonly redis: string | undefined;
-  /** undefined: no example service. */
-  readonly servicePort: number | undefined;
 }
 
 const DEFAULT_ENGINE = "/var/run/docker.sock";

@@ -23,7 +23,7 @@ import { boolean, choice, conform, integer, object, refuse, string } from "../..
 import { plainLine } from "../../util/plain-text.ts";
 import type { RepositoryAccess } from "../volume-backups/repository.ts";
 
-interface Transfer {
+export interface Transfer {
   /** Consists of lower-case letters, digits and a dash, so that it can be part of a name. */
   readonly transferId: string;
   readonly volume: string;
