@@ -57,10 +57,6 @@ export function renderMeta(meta: Meta): RenderedMeta {
   };
 }
 
-export function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
-}
-
 /** Returns the host of `192.0.2.1:2377`, `[2001:db8::1]:2377` or an address without a port. */
 export function bareAddress(addr: string): string {
   const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(addr);

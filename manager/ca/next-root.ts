@@ -5,7 +5,6 @@ import { createRoot, issuerFacts } from "../../shared/node/pki.ts";
 import { crossSign, parseRoot } from "../../shared/node/root-ca.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { toBase64 } from "./root-rotation.ts";
 import { type PreparedRotation, rotationBasis, type WantedRoot } from "./wanted-root.ts";
 
 export async function prepareRotation(
@@ -25,8 +24,8 @@ async function rotationTo(ca: RootCa, next: KeyPair): Promise<RootRotation> {
   return {
     ...next,
     crossSignedPem: await crossSign(ca, next),
-    issuerSubject: toBase64(subject),
-    issuerPublicKey: toBase64(publicKey),
+    issuerSubject: subject.toBase64(),
+    issuerPublicKey: publicKey.toBase64(),
     askedUpTo: "",
     askedMs: 0,
   };

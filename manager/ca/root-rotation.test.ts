@@ -10,7 +10,6 @@ import {
   type RotatingNode,
   type RotationPlan,
   signingRoot,
-  toBase64,
   trustedRoots,
 } from "./root-rotation.ts";
 
@@ -22,8 +21,8 @@ const untold: RootRotation = {
   certPem: "NEXT\n",
   keyPem: "NEXT KEY",
   crossSignedPem: "CROSS\n",
-  issuerSubject: toBase64(NEXT.certIssuerSubject),
-  issuerPublicKey: toBase64(NEXT.certIssuerPublicKey),
+  issuerSubject: NEXT.certIssuerSubject.toBase64(),
+  issuerPublicKey: NEXT.certIssuerPublicKey.toBase64(),
   askedUpTo: "",
   askedMs: 0,
 };

@@ -90,13 +90,9 @@ function usesNewRoot({ description }: RotatingNode, rotation: RootRotation): boo
   if (description === undefined) return false;
   const { certIssuerSubject, certIssuerPublicKey } = description.tls;
   return (
-    toBase64(certIssuerPublicKey) === rotation.issuerPublicKey &&
-    toBase64(certIssuerSubject) === rotation.issuerSubject
+    certIssuerPublicKey.toBase64() === rotation.issuerPublicKey &&
+    certIssuerSubject.toBase64() === rotation.issuerSubject
   );
-}
-
-export function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("base64");
 }
 
 export function signingRoot({ certPem, keyPem, rotation }: RootCa): {

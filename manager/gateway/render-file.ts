@@ -1,6 +1,6 @@
 /** Renders secrets (without content) and configs. */
 import type { Config, Secret } from "../../shared/domain/objects.ts";
-import { renderMeta, toBase64 } from "../api/json.ts";
+import { renderMeta } from "../api/json.ts";
 
 export function renderSecret(secret: Secret): object {
   const { Data: _never, ...spec } = secret.spec;
@@ -18,7 +18,7 @@ export function renderConfig(config: Config): object {
     Spec: {
       ...config.spec,
       Labels: config.spec.Labels ?? {},
-      Data: toBase64(config.data),
+      Data: config.data.toBase64(),
     },
   };
 }

@@ -2,7 +2,7 @@
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
-import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
+import { bareAddress, renderMeta } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import { engineOf } from "../volumes/home.ts";
 import { renderGeneric } from "./render-task.ts";
@@ -64,8 +64,8 @@ function renderDescription(description: NodeDescription | undefined): object {
     }),
     TLSInfo: {
       TrustRoot: tls.trustRootPem,
-      CertIssuerSubject: toBase64(tls.certIssuerSubject),
-      CertIssuerPublicKey: toBase64(tls.certIssuerPublicKey),
+      CertIssuerSubject: tls.certIssuerSubject.toBase64(),
+      CertIssuerPublicKey: tls.certIssuerPublicKey.toBase64(),
     },
   };
 }

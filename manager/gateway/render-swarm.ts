@@ -3,7 +3,7 @@
 import type { ClusterInfo } from "../../shared/contract/cluster.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
-import { renderMeta, toBase64 } from "../api/json.ts";
+import { renderMeta } from "../api/json.ts";
 import type { IssuerInfo } from "../api/ports.ts";
 
 const DEFAULTS = {
@@ -28,8 +28,8 @@ export function renderClusterInfo(cluster: Cluster, issuer: IssuerInfo): Cluster
     Spec: renderSwarmSpec(cluster.spec),
     TLSInfo: {
       TrustRoot: cluster.rootCa.certPem,
-      CertIssuerSubject: toBase64(issuer.certIssuerSubject),
-      CertIssuerPublicKey: toBase64(issuer.certIssuerPublicKey),
+      CertIssuerSubject: issuer.certIssuerSubject.toBase64(),
+      CertIssuerPublicKey: issuer.certIssuerPublicKey.toBase64(),
     },
     RootRotationInProgress: cluster.rootCa.rotation !== undefined,
     DefaultAddrPool: cluster.defaultAddressPool,
@@ -73,6 +73,6 @@ export function renderSwarmSpec(spec: SwarmSpec): SwarmSpec {
 
 /** `SWMKEY-1-` and the key, or "". */
 export function renderUnlockKey(cluster: Cluster): object {
-  const key = toBase64(cluster.unlockKey).replace(/=+$/, "");
+  const key = cluster.unlockKey.toBase64().replace(/=+$/, "");
   return { UnlockKey: key === "" ? "" : `SWMKEY-1-${key}` };
 }

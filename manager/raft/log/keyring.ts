@@ -9,11 +9,11 @@ import { randomBytes } from "node:crypto";
 import { AesGcmCipher, KEY_BYTES } from "../../../shared/node/aes-gcm.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 import type { SealingKey } from "../options.ts";
 import type { Cipher, Ciphers } from "./cipher.ts";
 import { type Disk, join, replaceFile } from "./disk.ts";
 import { WAY_OUT } from "./way-out.ts";
-import { jsonIn } from "../../../shared/util/json.ts";
 
 const RING_FILE = "keyring.json";
 const LOCAL_KEY_FILE = "keyring.key";
@@ -122,7 +122,7 @@ export class KeyRing implements Ciphers {
   }
 
   async #write(): Promise<void> {
-    const keys = [...this.#keys].map(([id, { key }]) => ({ id, key: toBase64(key) }));
+    const keys = [...this.#keys].map(([id, { key }]) => ({ id, key: key.toBase64() }));
     const ring: Ring = { current: this.#current, keys };
     const plain = new TextEncoder().encode(JSON.stringify(ring));
     const earlier: Sealed[] = [];
@@ -134,7 +134,7 @@ export class KeyRing implements Ciphers {
 
   async #sealed(plain: Uint8Array, seal: SealingKey): Promise<Sealed> {
     const key = seal.kind === "unlock-key" ? seal.key : await this.#localKey();
-    return { seal: seal.kind, data: toBase64(new AesGcmCipher(0, key).seal(plain, CONTEXT)) };
+    return { seal: seal.kind, data: new AesGcmCipher(0, key).seal(plain, CONTEXT).toBase64() };
   }
 
   async #unseal(bytes: Uint8Array): Promise<void> {
@@ -187,8 +187,8 @@ export class KeyRing implements Ciphers {
 
 function parseRingFile(bytes: Uint8Array): RingFile {
   const file = jsonIn(new TextDecoder().decode(bytes)) as RingFile | null | undefined;
-    const seals: unknown[] = [file, ...[file?.earlier ?? []].flat()];
-    if (file?.version === 1 && seals.every(isSealed)) return file;
+  const seals: unknown[] = [file, ...[file?.earlier ?? []].flat()];
+  if (file?.version === 1 && seals.every(isSealed)) return file;
   throw damaged("it is not a version 1 key ring");
 }
 
@@ -202,8 +202,4 @@ function damaged(what: string): ClusterError {
     "DATA_LOSS",
     `cannot read the key ring ${RING_FILE}: ${what}; ${WAY_OUT}`,
   );
-}
-
-function toBase64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 }
