@@ -1,5 +1,6 @@
 /** The leaving tasks, of any node, to which this node still has open requests. */
 import type { TaskId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 
 export class StopHolds {
   readonly #counts = new Map<TaskId, number>();
@@ -14,9 +15,7 @@ export class StopHolds {
 
   /** Returns the release, which may be called more than once. */
   hold(taskId: TaskId): () => void {
-    const count = this.#counts.get(taskId) ?? 0;
-    this.#counts.set(taskId, count + 1);
-    if (count === 0) this.#untold.add(taskId);
+    if (tally(this.#counts, taskId, 1) === 1) this.#untold.add(taskId);
     let isHeld = true;
     return () => {
       if (isHeld) this.#release(taskId);
@@ -25,12 +24,7 @@ export class StopHolds {
   }
 
   #release(taskId: TaskId): void {
-    const count = (this.#counts.get(taskId) ?? 0) - 1;
-    if (count > 0) {
-      this.#counts.set(taskId, count);
-      return;
-    }
-    this.#counts.delete(taskId);
+    if (tally(this.#counts, taskId, -1) > 0) return;
     if (!this.#untold.delete(taskId)) this.#onRelease(taskId);
   }
 

@@ -19,6 +19,7 @@ import {
   specRevisionId,
   type TaskId,
 } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 
 type Assignments = skep.v1.Assignments.$Properties;
 
@@ -221,17 +222,12 @@ class SharedObjects<Id extends string, Wire> {
   }
 
   acquire(id: Id, source: AssignmentSource): void {
-    this.#uses.set(id, (this.#uses.get(id) ?? 0) + 1);
+    tally(this.#uses, id, 1);
     if (!this.#sent.has(id)) this.#add(id, source);
   }
 
   release(id: Id): void {
-    const left = (this.#uses.get(id) ?? 0) - 1;
-    if (left > 0) this.#uses.set(id, left);
-    else {
-      this.#uses.delete(id);
-      this.#released.add(id);
-    }
+    if (tally(this.#uses, id, -1) === 0) this.#released.add(id);
   }
 
   get fresh(): boolean {

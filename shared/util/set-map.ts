@@ -1,3 +1,5 @@
+import { deleteFrom } from "./delete-from.ts";
+
 /** A map of sets that drops empty ones. */
 export class SetMap<K, V> {
   readonly #sets = new Map<K, Set<V>>();
@@ -24,8 +26,6 @@ export class SetMap<K, V> {
   }
 
   remove(key: K, value: V): void {
-    const set = this.#sets.get(key);
-    set?.delete(value);
-    if (set?.size === 0) this.#sets.delete(key);
+    deleteFrom(this.#sets, key, value);
   }
 }

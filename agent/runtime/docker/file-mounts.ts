@@ -1,4 +1,6 @@
 /** Adds a task's secrets and configs to the mounts of its create request. */
+
+import { cleanPath } from "../../../shared/util/plain-path.ts";
 import { TaskRejected } from "../runtime.ts";
 
 /** A secret or config on the host. */
@@ -57,13 +59,4 @@ function labelledBind(hostPath: string, target: string): string {
   throw new TaskRejected(
     `the engine cannot give "${hostPath}" an SELinux label; expected an --exec-root without a colon`,
   );
-}
-
-function cleanPath(path: string): string {
-  const names: string[] = [];
-  for (const name of path.split("/")) {
-    if (name === "..") names.pop();
-    else if (name !== "" && name !== ".") names.push(name);
-  }
-  return names.join("/");
 }

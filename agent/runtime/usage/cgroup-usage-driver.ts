@@ -16,7 +16,7 @@ import {
   type UsageFiles,
   usageFiles,
 } from "./cgroup.ts";
-import { readKernelCounter, readKernelFile } from "./kernel-file-driver.ts";
+import { readCounterOrEmpty, readKernelFile } from "./kernel-file-driver.ts";
 import { field } from "./proc.ts";
 
 const CGROUP_ROOT = "/sys/fs/cgroup";
@@ -39,7 +39,7 @@ export async function readUsage(
   pid: number,
   files: UsageFiles,
 ): Promise<UsageSample | null> {
-  const network = readCounter(`/proc/${pid}/net/dev`);
+  const network = readCounterOrEmpty(`/proc/${pid}/net/dev`);
   return network === "" ? null : await readFiles(taskId, files, network);
 }
 
@@ -64,7 +64,7 @@ async function readFiles(
   if (memory === "") return null; // the cgroup is gone
   const { read, write } = parseIo(io ?? "");
   const { rx, tx } = parseNetworkBytes(network);
-  const oomKills = parseOomKills(readCounter(files.memoryEvents));
+  const oomKills = parseOomKills(readCounterOrEmpty(files.memoryEvents));
   return {
     taskId,
     cpuSeconds: parseCpuSeconds(cpu ?? ""),
@@ -84,13 +84,5 @@ async function readFiles(
  * Returns "" for a file that cannot be read. A disabled controller has no file, and counts as 0.
  */
 function readOptional(path: string): string | Promise<string> {
-  return MAY_WAIT.test(path) ? readKernelFile(path).catch(() => "") : readCounter(path);
-}
-
-function readCounter(path: string): string {
-  try {
-    return readKernelCounter(path);
-  } catch {
-    return "";
-  }
+  return MAY_WAIT.test(path) ? readKernelFile(path).catch(() => "") : readCounterOrEmpty(path);
 }

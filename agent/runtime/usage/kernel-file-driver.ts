@@ -25,6 +25,15 @@ export function readKernelCounter(path: string): string {
   }
 }
 
+/** Returns "" after any error, as for a process or a cgroup that has ended. */
+export function readCounterOrEmpty(path: string): string {
+  try {
+    return readKernelCounter(path);
+  } catch {
+    return "";
+  }
+}
+
 function readRest(file: number): string {
   let text = "";
   for (let bytes = readSync(file, part); bytes > 0; bytes = readSync(file, part)) {

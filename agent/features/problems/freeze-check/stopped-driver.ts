@@ -1,6 +1,6 @@
 /** Asks the kernel whether a signal like SIGSTOP keeps a container from working. */
 import { parseProcCgroup } from "../../../runtime/usage/cgroup.ts";
-import { readKernelCounter, readKernelFile } from "../../../runtime/usage/kernel-file-driver.ts";
+import { readCounterOrEmpty, readKernelFile } from "../../../runtime/usage/kernel-file-driver.ts";
 
 /** A listening socket whose queue of connections is not empty, as a line of `/proc/net/tcp`. */
 const WAITING = / 0A [0-9A-F]{8}:(?!0{8})/;
@@ -21,7 +21,7 @@ export async function findProcessList(
  * the first process, or the second one behind an init or a shell.
  */
 export async function isStopped(pid: number, processList: string): Promise<boolean> {
-  const listed = read(processList).split("\n").map(Number);
+  const listed = readCounterOrEmpty(processList).split("\n").map(Number);
   const pids = [pid, ...listed.filter((one) => one > 0 && one !== pid)];
   if (!pids.slice(0, 2).some((one) => stateOf(one) === "T")) return false;
   if (listed.includes(pid) && pids.every((one) => "TZ".includes(stateOf(one)))) return true;
@@ -32,17 +32,9 @@ export async function isStopped(pid: number, processList: string): Promise<boole
 }
 
 function stateOf(pid: number): string {
-  const stat = read(`/proc/${pid}/stat`);
+  const stat = readCounterOrEmpty(`/proc/${pid}/stat`);
   // The second field may hold spaces and brackets.
   return stat[stat.lastIndexOf(")") + 2] ?? "Z";
-}
-
-function read(path: string): string {
-  try {
-    return readKernelCounter(path);
-  } catch {
-    return nothing();
-  }
 }
 
 /** The process may just have ended, the cgroups may be out of sight, or the kernel has no IPv6. */
