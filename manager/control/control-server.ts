@@ -163,7 +163,8 @@ export class Control implements LeaderRequests<Signed> {
           return response as DecodedRequest<Response>;
         } catch (error) {
           if (!(error instanceof ClusterError)) throw error;
-          const isCutOff = error.code === "CANCELLED" || error.code === "DEADLINE_EXCEEDED";
+          const isCutOff =
+            (error.code === "CANCELLED" && bounded.aborted) || error.code === "DEADLINE_EXCEEDED";
           if (isCutOff && leader && !signal.aborted && "caller" in request)
             throw this.#timeOut(leader, error);
           if (error.code !== "ABORTED") throw error;

@@ -152,10 +152,11 @@ function settleData(
   const after = find(tx, "service", id);
   const read = review.intent === "rollback" ? [] : readImageVolumes(tx, before, after, views);
   review.note(COMPARISONS, comparisons);
-  const warnings = settleMountsOf(tx, id, before, context, typeof read === "string" ? [] : read);
-  if (typeof read !== "string" || review.yes.acceptsAll) return warnings;
-  // The route sends the request again.
-  return refuse("", read, "FAILED_PRECONDITION", { kind: "pull-under-way" });
+  if (typeof read !== "string") return settleMountsOf(tx, id, before, context, read);
+  // The route sends the request again, which would be in vain if a rule blocks it anyway.
+  const hold = (): never => refuse("", read, "FAILED_PRECONDITION", { kind: "pull-under-way" });
+  if (!review.yes.acceptsAll) review.afterRules(hold);
+  return settleMountsOf(tx, id, before, context);
 }
 
 export function rollbackWarnings(

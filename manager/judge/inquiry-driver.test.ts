@@ -7,7 +7,7 @@ const NEVER = new Promise(() => {});
 async function inquire(
   answers,
   write,
-  { timeoutMs = 60_000, signal = new AbortController().signal } = {},
+  { hasChanges = true, timeoutMs = 60_000, signal = new AbortController().signal } = {},
 ) {
   const asked = [];
   const run = async (inquiry, requireAnswers) => {
@@ -15,7 +15,7 @@ async function inquire(
       const ask = async () => asked.push(key) && answers[key];
       return inquiry.answer({ kind, key, ask, silence: "silent" });
     }, inquiry);
-    requireAnswers(true);
+    requireAnswers(hasChanges);
     return result;
   };
   return { result: await withAnswers(signal, run, timeoutMs), asked };
@@ -42,9 +42,10 @@ test("does not wait for a question that an answer has made needless", async () =
   });
 });
 
-test("after the deadline, a node counts as silent, and the others' answers stay", async () => {
+test("a refusal after the deadline takes a node for silent, and has the others' answers", async () => {
   const write = (ask) => [ask("look", "a"), ask("look", "b"), ask("pull", "c")];
   const { result, asked } = await inquire({ a: NEVER, b: "data", c: NEVER }, write, {
+    hasChanges: false,
     timeoutMs: 20,
   });
   expect([result, asked]).toEqual([
@@ -53,12 +54,9 @@ test("after the deadline, a node counts as silent, and the others' answers stay"
   ]);
 });
 
-test("stores nothing that depends on a question which there was no time to ask", async () => {
-  let runs = 0;
-  const write = (ask) => [ask("look", "a"), runs++ > 0 && ask("look", "b")];
-  await expect(inquire({ a: NEVER }, write, { timeoutMs: 20 })).rejects.toThrow(
-    "nothing was changed",
-  );
+test("stores nothing that depends on a question which the deadline has cut off", async () => {
+  const late = inquire({ a: NEVER }, (ask) => ask("look", "a"), { timeoutMs: 20 });
+  await expect(late).rejects.toThrow("nothing was changed");
 });
 
 test("a request that ends while it waits says that nothing was changed", async () => {

@@ -18,7 +18,7 @@ interface Asked {
 
 /**
  * A run goes on past an open question as if the node were silent, and so meets all others. Its
- * result and its error are then discarded.
+ * result and its error are then discarded. After the deadline they count, unless it would store something.
  * @param write must call `requireAnswers` as the last step of its transaction
  */
 export async function withAnswers<R>(
@@ -36,11 +36,9 @@ export async function withAnswers<R>(
     const isLate = deadline?.aborted === true;
     const answer = <Answer>(question: Question<Answer>): Answer => {
       const id = `${question.kind} ${question.key}`;
-      const known = asked.get(id);
-      if (known?.answer !== undefined) return known.answer.value as Answer;
-      // Only a node that was asked has been silent.
-      if (run < MAX_RUNS && !(isLate && known)) open.set(id, question);
-      return question.silence;
+      const known = asked.get(id)?.answer;
+      if (known === undefined && run < MAX_RUNS) open.set(id, question);
+      return known === undefined ? question.silence : (known.value as Answer);
     };
     const requireAnswers = (hasChanges: boolean): void => {
       if (open.size > 0 && (hasChanges || !isLate)) throw timeOut();

@@ -7,8 +7,9 @@ export interface Question<Answer> {
   readonly kind: string;
   /** A request asks each question once. */
   readonly key: string;
+  /** Has a time limit of its own, after which it resolves as for a silent node. */
   readonly ask: (signal: AbortSignal) => Promise<Answer>;
-  /** Stands for the answer until that has come, and for good after the request's deadline. */
+  /** Stands for the answer until that has come. */
   readonly silence: Answer;
 }
 

@@ -99,6 +99,35 @@ test("a drain asks again if another service would stop since the question", asyn
   expect((await drain(second.findings)).status).toBe(200);
 });
 
+test("a question names each site that would lose its protection", async () => {
+  const world = await worldForTest();
+  const site = (hosts, more = {}) => app("web", {}, { Labels: { "skep.http": hosts, ...more } });
+  const ALLOW = { "skep.http.allow": "192.0.2.0/24" };
+  const both = "a.test:80,b.test:80";
+  await world.up([site("a.test:80", ALLOW)]);
+  const answer = await through("skep up", world, [site(both)]);
+  expect(answer.message).toContain("would serve a.test, b.test without its allow list");
+});
+
+test("a run from a file is refused for a mistyped label", async () => {
+  const world = await worldForTest();
+  const Services = [app("web", {}, { Labels: { "skep.volme": "shared" } })];
+  const { message } = await world.post(`${STACK}/run`, "", { Spec: { Services }, Run: { End: "command" } });
+  expect(message).toContain("did you mean skep.volume?");
+});
+
+test("a change that a rule blocks is not sent again for a slow pull", async () => {
+  const db = (Image, value) => app("db", { Image, ...passwords(1, value), ...mounts("data") });
+  const world = await withData(db("db:1", "x"));
+  world.nodes.pathsOf = async (image) => (image === "db:1" ? ["/v0"] : expect.unreachable());
+  world.nodes.filesOf = vi.fn(async () => "late");
+  const answer = await through("docker stack deploy", world, [db("db:2", "")]);
+  expect([rulesIn(answer), world.nodes.filesOf.mock.calls.length]).toEqual([
+    ["emptied-credential"],
+    1,
+  ]);
+});
+
 test("data whose count has stopped early are given no size", async () => {
   const world = await withData(app("db", mounts("data")));
   const size = { bytes: 4_200, files: 1, lastWriteMs: 0 };

@@ -30,7 +30,7 @@ export class Review {
   readonly #asked = new Map<string, Asked>();
   readonly #facts = new Map<Fact<unknown>, unknown[]>();
   readonly #altered: Finding[] = [];
-  readonly #lastWrites: (() => void)[] = [];
+  readonly #lastSteps: (() => void)[] = [];
   #findings: readonly Finding[] | undefined;
 
   constructor(table: Table, yes: Yes, setting: Pick<ClientChange, "now" | "views">) {
@@ -65,9 +65,9 @@ export class Review {
     return this.yes.acceptsAll || this.yes.accepted.has(rule);
   }
 
-  /** For a write that would hide from the rules what they need. */
-  afterRules(write: () => void): void {
-    this.#lastWrites.push(write);
+  /** For a last step that must not come before the rules. It runs unless a finding blocks the write. */
+  afterRules(step: () => void): void {
+    this.#lastSteps.push(step);
   }
 
   /** Returns all findings. Call it once, when the write has made its changes. */
@@ -91,7 +91,7 @@ export class Review {
       ...this.#altered,
       ...table.alterations(change).map((harm) => alteration(harm, yes.client)),
     ];
-    for (const write of this.#lastWrites) write();
+    if (!this.#findings.some(blocks)) for (const step of this.#lastSteps) step();
     return this.#findings;
   }
 

@@ -44,14 +44,15 @@ function lostRules(
   const taken = places
     .filter((place) => !served.includes(place))
     .map((place) => ({ place, rules: earlierRules(earlier, place) }));
-  const ownSite = places[0] ?? (publishesSite(spec, before) ? served[0] : undefined);
+  const ownSites = places.length === 0 && publishesSite(spec, before) ? served : places;
   return [...NOUNS].flatMap(([label, noun]) => {
     if (labelOf(spec, label) !== undefined || turnsOff(spec, label)) return [];
     const { name } = label;
     const own = labelOf(before, label) === undefined ? undefined : before.Labels?.[name];
-    const site = own ? ownSite : taken.find(({ rules }) => rules.includes(name))?.place;
-    if (site === undefined) return [];
-    const text = `${spec.Name} would serve ${site} without its ${noun}`;
+    const claimed = taken.flatMap(({ place, rules }) => (rules.includes(name) ? place : []));
+    const sites = own ? ownSites : claimed;
+    if (sites.length === 0) return [];
+    const text = `${spec.Name} would serve ${sites.join(", ")} without its ${noun}`;
     const kept = own && own.length <= MAX_QUOTED_LENGTH ? `${name}=${own}` : name;
     const keep = `To keep it, give the service the label ${kept} (in a file, under deploy.labels)`;
     return { text, ahead: `${keep}. To end it on purpose, set ${name}=${OFF}` };

@@ -39,10 +39,12 @@ export function serveControl(
       try {
         return await answer(request as DecodedRequest<Request>, signal, context);
       } catch (error) {
-        const { takesRefusal }: { readonly takesRefusal?: boolean } = request;
-        if (!takesRefusal || !(error instanceof ClusterError && error.reason?.findings))
-          throw error;
+        if (!(error instanceof ClusterError && error.reason?.findings)) throw error;
         const { code, message, reason } = error;
+        const { takesRefusal }: { readonly takesRefusal?: boolean } = request;
+        // For 0.7.0: it reads no findings, and they would crowd its reason out of the trailers.
+        if (!takesRefusal)
+          throw new ClusterError(code, message, { reason: { ...reason, findings: [] } });
         return { refusalJson: jsonBytes({ code, message, reason }) } as Response;
       }
     });

@@ -181,6 +181,7 @@ function runWanted(
   const id = before?.id ?? (write.newId() as ServiceId);
   const lenders = membersOf(tx, "service", stack).map((member) => member.spec);
   const spec = sharingOf(write, deploy, [given])(withBorrowedVolumes(given, lenders), before);
+  write.review.ask(given, before);
   noteOrigin(write, { ...deploy, isPart: true }, [{ spec }]);
   const run = createRun(tx, { id, spec, login }, request, write);
   adoptVolumes(tx, stack, deploy.found, [requireRun(tx, run.ID).service]);

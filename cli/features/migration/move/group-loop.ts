@@ -120,5 +120,12 @@ async function attempt(ports: GroupPorts, decide: (facts: Facts) => Step): Promi
 /** As during an election in either cluster, or after a concurrent update. */
 function isPassing(error: CliError): boolean {
   if (error.exitCode === EXIT.unavailable) return true;
-  return isBecause(error, "out-of-sequence", "no-leader", "deadline", "node-not-connected");
+  return isBecause(
+    error,
+    "out-of-sequence",
+    "no-leader",
+    "deadline",
+    "may-take-effect",
+    "node-not-connected",
+  );
 }
