@@ -29,7 +29,7 @@ export const MOUNT_RULES: readonly ChangeRule[] = [
     id: "second-writer",
     verdict: "asks",
     protects: "data with one writer",
-    finds: "let a second service write them, which seems to be the same program or its successor",
+    finds: "add a second writer that seems to be the same program, or its successor",
     instead: "remove the first one, or add the label `skep.volume=shared`",
     clients:
       "A service that the docker CLI adds to the first one's stack waits for its end instead",
