@@ -111,8 +111,12 @@ async function attempt(
     if (!collected.some(blocks)) notes += text;
   };
   const withFindings = (report: PlanReport): PlanReport => {
-    const all = Map.groupBy([...collected, ...(report.Findings ?? [])], ({ ID }) => ID);
     const Objects = report.Objects.filter(({ Action }) => Action !== "none");
+    // The CLI reads a file in the same way at each deploy, which is no news for an unchanged service.
+    const own = collected.filter(
+      ({ Verdict, Name }) => Verdict !== "alters" || Objects.some((one) => one.Name === Name),
+    );
+    const all = Map.groupBy([...own, ...(report.Findings ?? [])], ({ ID }) => ID);
     return { ...report, Objects, Findings: [...all.values()].flatMap(([first]) => first ?? []) };
   };
   try {

@@ -1,4 +1,3 @@
-// manager/features/devices/all-capabilities.ts
 /** The rule against a service that newly gets every capability. */
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { type ChangeRule, eachService, WRITTEN_SPECS } from "../../judge/change.ts";

@@ -149,6 +149,16 @@ describe("a diff", () => {
     ]);
   });
 
+  test("lists how the CLI reads the file, only for a service that changes", async () => {
+    const { skep } = await shopWithCli();
+    const file = { web: { environment: { PASSWORD: "a", ID: "{{.Task.Color}}" } } };
+    expect((await skep("diff", file)).stdout).toMatch(
+      /^ {2}\* web.environment.ID: the braces stay/m,
+    );
+    await skep("up -d", file);
+    expect(await skep("diff", file)).toEqual({ stdout: "", exitCode: 0 });
+  });
+
   test("passes with the deploy's --accept", async () => {
     const { skep } = await shopWithCli();
     const line = "diff --exit-code --accept missing-env-file --accept read-only-socket";

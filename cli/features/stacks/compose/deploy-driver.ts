@@ -52,7 +52,7 @@ import { loginValueRemarks } from "./login-values-driver.ts";
 import { type EarlierDeploys, mistakenStackFacts, sourceOf } from "./mistaken-stack-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
-import { faultsOf, fromManager, reportOn, underRule } from "./remarks-text.ts";
+import { alterationsOf, faultsOf, fromManager, reportOn, underRule } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
 export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOptions {
@@ -178,6 +178,7 @@ async function prepare(
   // The check has seen no digests, so its questions may be wrong. They only join others.
   const foreseen = withAnswers(context, options, checked?.findings ?? []);
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict, foreseen);
+  options.collect?.(alterationsOf(stack, [...converted.remarks, ...paths.remarks]));
   const Checkout = await reading;
   const tested = promoted?.Commit;
   if (tested && Checkout && tested !== Checkout.Commit)

@@ -2,7 +2,8 @@
 
 import { listsNextRuns } from "../../../../shared/domain/api/next-runs.ts";
 import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
-import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
+import { alteration, type Harm } from "../../../../shared/node/judge.ts";
+import { afterField, type Finding, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import type { Fault } from "../../../api/project-rules.ts";
 import { fullName } from "../../../project/convert/scope.ts";
@@ -60,13 +61,22 @@ export function underRule(rule: Fault["rule"], remarks: readonly Remark[]): read
 }
 
 export function faultsOf(stack: string, remarks: readonly Remark[], isStrict: boolean): Fault[] {
-  return remarks.flatMap((remark): Fault | [] => {
-    const { rule, path } = remark;
-    if (rule === undefined || !stopsDeploy(remark, isStrict)) return [];
-    const text = lineOf(remark, () => undefined);
-    if (path[0] !== "services") return { rule, kind: "stack", name: stack, text };
-    return { rule, name: `${stack}_${path[1]}`, text };
-  });
+  return remarks.flatMap(({ rule, ...remark }) =>
+    rule !== undefined && stopsDeploy(remark, isStrict) ? { rule, ...harmOf(stack, remark) } : [],
+  );
+}
+
+/** Lists the fields that are applied differently than they read, such as a path that becomes a volume. */
+export function alterationsOf(stack: string, remarks: readonly Remark[]): readonly Finding[] {
+  const notices = remarks.filter(({ verdict }) => verdict === "notice");
+  return notices.map((remark) => alteration(harmOf(stack, remark), "skep"));
+}
+
+function harmOf(stack: string, remark: Remark): Harm {
+  const [[kind, key], text] = [remark.path, lineOf(remark, () => undefined)];
+  return kind === "services"
+    ? { name: `${stack}_${key}`, text }
+    : { kind: "stack", name: stack, text };
 }
 
 /** Says once, with their names, what is said alike of several whole services. */
