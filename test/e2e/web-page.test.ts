@@ -144,4 +144,34 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     await page.getByText("the cluster as it was then").waitFor();
     await tasksOn("worker-2").waitFor();
   });
+
+  test("a drain asks again if another service would stop since its question", async () => {
+    const createOnNode = async (name: string) => {
+      await createService(name, "--constraint", "node.hostname==worker-1");
+      const state = () => docker("service", "ps", "--format", "{{.CurrentState}}", name);
+      await expect.poll(state).toMatch(/^Running/);
+    };
+    const availability = async () =>
+      (await docker("node", "inspect", "-f", "{{.Spec.Availability}}", "worker-1")).trim();
+    const alerts = () => page.getByRole("dialog").getByRole("alert").allInnerTexts();
+    await createOnNode("mine");
+    await page.goto(`${origin}/services/mine`);
+    await page.getByRole("link", { name: "worker-1", exact: true }).first().click();
+    await press("Drain");
+    await page.locator("form").getByRole("button", { name: "Drain" }).click();
+    await expect.poll(alerts).toEqual([expect.stringMatching(/^mine stops/)]);
+    await createOnNode("theirs");
+    await press("Drain anyway");
+    const both = [/^New since you confirmed:\s+theirs stops/, /^mine stops/];
+    await expect.poll(alerts).toEqual(both.map((text) => expect.stringMatching(text)));
+    expect(await availability()).toBe("active");
+    // The page's server and skepd must also pass the yes to a question with many findings.
+    const more = Array.from({ length: 800 }, (_, at) => String(at).padStart(12, "0"));
+    await page.route(/accept=/, (route) =>
+      route.continue({ url: route.request().url().replace("accept=", `accept=${more},`) }),
+    );
+    await press("Drain anyway");
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    expect(await availability()).toBe("drain");
+  });
 });

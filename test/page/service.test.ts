@@ -100,7 +100,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await expect
       .poll(alerts)
       .toEqual([
-        expect.stringMatching(/^New since you confirmed\s+spool is split/),
+        expect.stringMatching(/^New since you confirmed:\s+spool is split/),
         `queue is split. ${ahead}`,
         kept.Harm,
       ]);

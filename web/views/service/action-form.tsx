@@ -156,7 +156,7 @@ function questionOf({ findings, doubts }: ErrorReason & { kind: "guarded" }) {
 function Findings({ findings, isAgain }: Omit<Question, "texts" | "yes">): JSX.Element[] {
   return [...findings.filter(blocks), ...findings.filter((one) => !blocks(one))].map((one) => (
     <p key={one.ID} class="note" data-tone={blocks(one) ? "critical" : "warning"} role="alert">
-      {isAgain && blocks(one) && <Badge tone="critical">New since you confirmed</Badge>}{" "}
+      {isAgain && blocks(one) && <Badge tone="critical">New since you confirmed:</Badge>}{" "}
       <Sentences text={[one.Harm, one.WayAhead].filter(Boolean).join(". ")} />
     </p>
   ));
