@@ -1,6 +1,6 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
-import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
+import { formatApiCaller, parseApiCaller, SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
@@ -91,6 +91,7 @@ export interface WritePorts extends MemoryOption {
   readonly now: () => Instant;
   /** Gets the findings of each request that is no mere check, also of a refused one. */
   readonly onFindings?: (findings: readonly Finding[]) => void;
+  readonly storesNothing?: true;
 }
 
 export class LeaderWrites {
@@ -301,6 +302,23 @@ export class LeaderWrites {
       : { warnings: [...result], answerJson: NO_BYTES };
   }
 
+  /** Returns what the rules would find in an admin's action. An invalid one has no findings. */
+  async rehearse(
+    action: ServiceActionRequest | ClusterActionRequest,
+    signal: AbortSignal,
+  ): Promise<readonly Finding[]> {
+    const found: Finding[] = [];
+    const onFindings = (findings: readonly Finding[]): unknown => found.push(...findings);
+    const writes = new LeaderWrites({ ...this.#ports, onFindings, storesNothing: true });
+    const request = { ...action, caller: formatApiCaller(SKEPD), guard: "refuse" };
+    const sent =
+      "serviceId" in request
+        ? writes.actOnService(request, signal)
+        : writes.actOnCluster(request, signal);
+    await sent.catch(() => {});
+    return found;
+  }
+
   async leave(nodeId: NodeId, signal: AbortSignal): Promise<object> {
     await this.#ports.store.update((tx) => leaveNode(tx, nodeId, this.#ports.now()), signal);
     return {};
@@ -336,7 +354,7 @@ export class LeaderWrites {
         (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
         judged,
       );
-      if (this.#skipsQueue(what)) return store.dryRun(whole).result;
+      if (this.#ports.storesNothing || this.#skipsQueue(what)) return store.dryRun(whole).result;
       return store.update(whole, signal, overtakes);
     }).finally(() => {
       // A check sees images without their digests, so the deploy that follows it may find less.

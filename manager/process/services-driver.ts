@@ -178,7 +178,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     taskStreams,
     consistency,
     plans,
-    problems: openProblems(common, nodeId, { ownControl, logs, telemetry }, signal),
+    problems: openProblems(common, nodeId, { control, ownControl, logs, telemetry }, signal),
     succession,
     scheduler: undefined,
   };
@@ -188,9 +188,11 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
 function openProblems(
   common: CommonPorts,
   nodeId: NodeId,
-  { ownControl, logs, telemetry }: Pick<ManagerServices, "ownControl" | "logs" | "telemetry">,
+  services: Pick<ManagerServices, "control" | "ownControl" | "logs" | "telemetry">,
   life: AbortSignal,
 ): ProblemsLoop {
+  const { control, ownControl, logs, telemetry } = services;
+  const rehearse = control.writes.rehearse.bind(control.writes);
   const progress = (): WriteProgress => ({
     ...common.consensus.details(),
     isActing: common.views.read(EVIDENCE) !== undefined,
@@ -201,7 +203,7 @@ function openProblems(
     return parseJson((await ownControl.actOnCluster(request, signal)).answerJson) as LedgerCopy;
   };
   const loop = new ProblemsLoop(
-    { ...common, logs, telemetry: telemetry.store, progress, askLeader },
+    { ...common, logs, telemetry: telemetry.store, progress, askLeader, rehearse },
     life,
   );
   common.views.publish(PROBLEMS_VIEW, loop, life);

@@ -109,6 +109,27 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a stack's variables", () => {
   });
 
   test(
+    "the rollback that the status advises after a bad value names its question",
+    LONG,
+    async () => {
+      const web = `{ image: ${BUSYBOX_IMAGE}, environment: [MODE], stop_signal: SIGKILL, command: "sh -c 'test $$MODE = good && exec sleep 100000'", deploy: { update_config: { monitor: 3s } } }`;
+      write("../blog/compose.yaml", `services: { web: ${web} }\n`);
+      await shell(
+        "cd ../blog; echo MODE=good > ../good; skep env import ../good -p blog && skep up",
+      );
+      await shell("skep env set -p blog MODE=bad", 5);
+      const status = () => shell("skep status --json || true");
+      await expect.poll(status, { timeout: 60_000 }).toContain("skep stack rollback blog");
+      expect.soft(await shell("skep why blog_web || true")).toContain("--accept earlier-variable");
+      const [{ next }] = JSON.parse(await status()).problems;
+      const [, flag] = /earlier value of MODE.*`(--accept [\w-]+)`/.exec(next.text) ?? [];
+      expect.soft(await shell(next.command, 1)).toContain("earlier value of MODE");
+      await shell(`${next.command} ${flag}`);
+      await shell("skep stack rm blog");
+    },
+  );
+
+  test(
     "a password in a command waits for a deploy, and the daily commands need no .env",
     LONG,
     async () => {

@@ -59,7 +59,7 @@ export function takeUpDuties(options: DutyOptions): Duties {
       now: () => clock.now(),
     }),
   );
-  const problems = startProblems(options, common.views);
+  const problems = startProblems(options, common.views, control);
   followLeadership({
     consensus,
     clock,
@@ -75,7 +75,7 @@ export function takeUpDuties(options: DutyOptions): Duties {
 }
 
 /** The loop ends with its process's life. No task has any output here. */
-function startProblems(options: DutyOptions, views: DutyViews): ProblemsLoop {
+function startProblems(options: DutyOptions, views: DutyViews, { writes }: Control): ProblemsLoop {
   const { signal } = new AbortController();
   const logger = { ...silentLogger, error: options.onProblemsError };
   const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
@@ -84,7 +84,7 @@ function startProblems(options: DutyOptions, views: DutyViews): ProblemsLoop {
     isActing: views.read(EVIDENCE) !== undefined,
   });
   const ports = { ...options, ...outputs, progress, views, logger, features: FEATURES };
-  const loop = new ProblemsLoop(ports, signal);
+  const loop = new ProblemsLoop({ ...ports, rehearse: writes.rehearse.bind(writes) }, signal);
   views.publish(PROBLEMS_VIEW, loop, signal);
   return loop;
 }

@@ -28,6 +28,7 @@ import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { twinWritersOf } from "../../volumes/mounts/writers.ts";
 import { type BackupState, backupStateOf, changesCoverage } from "../backup-places/coverage.ts";
+import { AdviceTrials, type TrialPorts } from "./advice-driver.ts";
 import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { STALLED_MS } from "./evidence/commits.ts";
 import { PLANNED } from "./impact.ts";
@@ -41,7 +42,7 @@ import { type OutputPorts, TaskOutputs } from "./services/output-driver.ts";
 import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
 import { Verdicts } from "./verdicts/verdicts.ts";
 
-export interface ProblemsPorts extends OutputPorts {
+export interface ProblemsPorts extends OutputPorts, TrialPorts {
   readonly store: Pick<Store, "view" | "watch">;
   readonly consensus: Pick<Consensus, "status" | "leadership">;
   readonly views: ViewReader;
@@ -63,6 +64,7 @@ export interface ProblemsPorts extends OutputPorts {
 interface Judging {
   readonly judge: Judge;
   readonly outputs: TaskOutputs;
+  readonly trials: AdviceTrials;
   readonly over: AbortController;
 }
 
@@ -308,7 +310,7 @@ export class ProblemsLoop implements ProblemKeeper {
       return 0;
     }
     this.#judging ??= this.#startJudging();
-    const { judge, outputs, over } = this.#judging;
+    const { judge, outputs, trials, over } = this.#judging;
     // A new judge may count for a while, and the inherited ledger is not current meanwhile.
     this.#isSettled &&= judge.isSettled;
     let now = clock.now();
@@ -324,10 +326,13 @@ export class ProblemsLoop implements ProblemKeeper {
     }
     const { members } = consensus.status();
     const seen = { now, members, commits: this.commits, views, outputs: outputs.known };
-    this.#take(store.view((tx) => judge.pass(tx, seen)));
+    const found = store.view((tx) => judge.pass(tx, seen));
     outputs.want(judge.witnesses);
-    this.#isSettled = judge.isSettled;
-    return workMs + clock.now() - now;
+    workMs += clock.now() - now;
+    const ledger = await trials.annotate(found, this.#ports, over.signal);
+    if (!over.signal.aborted) this.#take(ledger);
+    this.#isSettled = judge.isSettled && !over.signal.aborted;
+    return workMs;
   }
 
   #startJudging(): Judging {
@@ -339,9 +344,11 @@ export class ProblemsLoop implements ProblemKeeper {
     lead?.addEventListener("abort", () => this.#stopJudging(), { signal: over.signal });
     const inherited = this.#ledger.open.map(({ problem }) => problem);
     const outputs = new TaskOutputs(this.#ports, inherited, over.signal);
+    const trials = new AdviceTrials();
     const apply = (tx: ReadTx, changes: readonly Change[]): void => {
       for (const change of changes) judge.apply(tx, change);
       outputs.hurry(tx, changes);
+      trials.note(changes, this.#ports.clock.now());
     };
     const { initial: judge, subscription } = store.watch(
       (tx) => new Judge(tx, this.#ledger, this.#verdicts, checks),
@@ -357,7 +364,7 @@ export class ProblemsLoop implements ProblemKeeper {
     );
     over.signal.addEventListener("abort", () => subscription.close());
     for (const [nodeId, disks] of this.disks) judge.noteDisks(nodeId, disks);
-    return { judge, over, outputs };
+    return { judge, over, outputs, trials };
   }
 
   #stopJudging(): void {

@@ -1,0 +1,53 @@
+/** Turns an advised command into its request, and adds to the advice what the rules say of that. */
+
+import { blocks } from "../../../shared/domain/api/findings.ts";
+import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
+import type { Finding } from "../../../shared/util/error-reason.ts";
+import type { ClusterActionRequest, ServiceActionRequest } from "../../api/requests.ts";
+import type { ReadTx } from "../../store/types.ts";
+import type { Ledger } from "./ledger.ts";
+
+export type AdvisedRequest = ClusterActionRequest | ServiceActionRequest;
+
+const MAX_HARMS = 2;
+
+/** Returns undefined unless the command is a stack's rollback, an abort, a restart or a start. */
+export function requestOf(tx: ReadTx, command: string): AdvisedRequest | undefined {
+  const [, noun = "", verb = "", name = "", flag, to] = command.split(" ");
+  const asking = (action: string, given = {}) => ({ action, argumentsJson: jsonBytes(given) });
+  const serviceId = tx.by("service", "name", name)[0]?.id ?? "";
+  const To = flag === "--to" ? Number(to) : undefined;
+  if (noun === "start") return asking("start-services", { Services: [verb] });
+  if (noun === "stack" && verb === "rollback")
+    return { ...asking("roll-back-stack", { To }), subject: name };
+  if (noun === "update" && verb === "abort") return { ...asking("abort-update"), serviceId };
+  return noun === "service" && verb === "restart" ? { ...asking(verb), serviceId } : undefined;
+}
+
+export function withQuestions(
+  ledger: Ledger,
+  findingsOf: (command: string) => readonly Finding[],
+): Ledger {
+  const open = ledger.open.map(({ problem, ...entry }) => {
+    const noted = <Step extends NextStep>(step: Step): Step => {
+      // Skep has tried the command as an admin, so a harm may name another team's service.
+      const note = noteOn(findingsOf(step.command ?? "").filter(blocks), !problem.owner);
+      // A problem from the last leader has its note already.
+      return step.text.endsWith(note) ? step : { ...step, text: step.text + note };
+    };
+    const alternatives = problem.next.alternatives?.map(noted) ?? [];
+    return { ...entry, problem: { ...problem, next: { ...noted(problem.next), alternatives } } };
+  });
+  return { ...ledger, open };
+}
+
+function noteOn(found: readonly Finding[], showsHarms: boolean): string {
+  if (found.length === 0) return "";
+  const harms = found.slice(0, MAX_HARMS).map(({ Harm }) => Harm);
+  if (found.length > MAX_HARMS) harms.push(`and ${found.length - MAX_HARMS} more`);
+  const why = showsHarms ? `: ${harms.join("; ")}` : "";
+  if (found.some(({ Verdict }) => Verdict === "refuses")) return ` Skep refuses that now${why}.`;
+  const flags = new Set(found.map(({ Rule }) => `--accept ${Rule}`));
+  return ` The command asks first${why}. In a script, add \`${[...flags].join(" ")}\`.`;
+}
