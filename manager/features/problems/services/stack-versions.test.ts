@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { TaskRejected } from "../../../../agent/runtime/runtime.ts";
 import { newId } from "../../../../shared/util/ids.ts";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
+import { newReview } from "../../../../test/lib/review.ts";
 import { PROBLEM_SOURCE } from "../../../api/problem-source.ts";
 import { FEATURES } from "../../../process/features.ts";
 import { deployStack } from "../../stacks/deploy.ts";
@@ -24,7 +25,9 @@ async function shop(FailureAction = "pause") {
     const views = { read: (view) => (view === PROBLEM_SOURCE ? cluster.manager("a") : undefined) };
     const context = { now, views, client: "ada", subject: "shop", features: FEATURES };
     const ids = { newId: () => newId(cluster.rng), hostNetworks: () => [] };
-    const { answer } = await cluster.store.update((tx) => action(tx, now, { ...context, ...ids }));
+    const { answer } = await cluster.store.update((tx) =>
+      action(tx, now, { ...context, ...ids, review: newReview(context) }),
+    );
     expect(answer.Refusals).toEqual([]);
     await cluster.run(seconds);
     return answer;
