@@ -8,10 +8,10 @@ import { decodeNetworkAttachment } from "../../shared/domain/gen/objects.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { GrpcChannel } from "../../shared/node/grpc/channel.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Clock, Timer } from "../../shared/util/clock.ts";
+import type { Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import { type EngineClient, EngineError, jsonLines } from "../engine/client-driver.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { Beside } from "../network/beside.ts";
@@ -24,14 +24,11 @@ import { ContainerNames } from "./container-names-driver.ts";
 import { LocalNames } from "./local-names-driver.ts";
 import { type ListedContainer, matchAttachments } from "./plan-attachments.ts";
 
-export interface AttachmentsOptions {
+export interface AttachmentsOptions extends LoopPorts {
   readonly membership: Pick<JoinedNode, "managers" | "identity" | "nodeId">;
   readonly client: EngineClient;
   readonly network: Pick<NodeNetwork, "attach" | "beside" | "started" | "release">;
   readonly model: NetworkModel;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 export interface DesiredAttachment {

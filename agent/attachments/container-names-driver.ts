@@ -5,16 +5,15 @@
  */
 
 import { Reconciler } from "../../shared/node/reconciler.ts";
-import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import { type EngineClient, EngineError } from "../engine/client-driver.ts";
 import type { NetworkModel } from "../network/model.ts";
 import { containerNames, type InspectedContainer } from "./container-names.ts";
 import type { ListedContainer, Match } from "./plan-attachments.ts";
 
-export interface ContainerNamesOptions {
+export interface ContainerNamesOptions extends LoopPorts {
   readonly client: Pick<EngineClient, "call">;
   readonly model: Pick<NetworkModel, "membersOf">;
   readonly tell: (
@@ -22,9 +21,6 @@ export interface ContainerNamesOptions {
     names: readonly string[],
     signal: AbortSignal,
   ) => Promise<unknown>;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const RETRY_MS = 2_000;

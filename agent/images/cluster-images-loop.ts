@@ -9,10 +9,10 @@ import type { BuildRequest, SharedBuild } from "../../shared/domain/images/share
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import { type Clock, type Instant, nextTick } from "../../shared/util/clock.ts";
+import { type Instant, nextTick } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
@@ -25,12 +25,9 @@ import { sweepNodes } from "./sweep-loop.ts";
 import { TeamImages } from "./teams/team-images-driver.ts";
 import { Uploads } from "./teams/uploads-driver.ts";
 
-export interface ClusterImagesOptions {
+export interface ClusterImagesOptions extends LoopPorts {
   readonly images: Images;
   readonly life: Pick<NodeLife, "status" | "apiSocket" | "handed">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const LOOK_MS = 30_000;

@@ -2,17 +2,13 @@
 import { Readable } from "node:stream";
 import type { Upload } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import type { KeptImage } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 
-export interface CopiesOptions {
+export interface CopiesOptions extends LoopPorts {
   readonly nodes: Pick<Nodes, "ask">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 /** For a push or a copy of a large image. */

@@ -3,9 +3,9 @@ import { statfs } from "node:fs/promises";
 import { BUILD_REPOSITORY, isBuildTag } from "../../shared/domain/images/own-builds.ts";
 import { hostRoot } from "../../shared/node/host-root.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
-import type { Clock, Instant } from "../../shared/util/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import type { Digest } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath } from "../engine/image-reference.ts";
 import { keyOf, referencesOf } from "./brought.ts";
@@ -15,7 +15,7 @@ import type { Images, KeptImage, Pruner } from "./images-driver.ts";
 import { type EngineImage, namesOf } from "./record-origins.ts";
 import { isCrowded, type SpareBuild, spareBuilds, tagsOf } from "./spare-builds.ts";
 
-export interface SpareBuildsOptions {
+export interface SpareBuildsOptions extends LoopPorts {
   readonly images: Pick<
     Images,
     "kept" | "drop" | "client" | "dataRoot" | "registryPort" | "unusedLifeMs"
@@ -25,9 +25,6 @@ export interface SpareBuildsOptions {
   /** True if the name may mean an older image in the cluster without the one with this id. */
   readonly hidesOlder: (name: string, id: string, isUrgent: boolean) => Promise<boolean>;
   readonly onDropped: () => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 type SizedImage = EngineImage & { readonly Size?: number };

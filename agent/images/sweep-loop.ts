@@ -3,23 +3,20 @@
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { Clock, Instant } from "../../shared/util/clock.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { Logger } from "../../shared/util/logger.ts";
+import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { neededKeys } from "./brought.ts";
 import type { Images } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 import type { SpareBuilds } from "./spare-builds-driver.ts";
 
-export interface SweepsOptions {
+export interface SweepsOptions extends LoopPorts {
   readonly images: Pick<Images, "kept" | "unusedLifeMs">;
   readonly nodes: Pick<Nodes, "api" | "ask">;
   readonly builds: Pick<SpareBuilds, "dropped">;
   readonly life: Pick<NodeLife, "status">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const MOST_PERIOD_MS = 3_600_000;

@@ -25,16 +25,15 @@ import {
   issueCertificate,
 } from "../../shared/node/pki.ts";
 import { Allowances } from "../../shared/util/allowance.ts";
-import type { Clock } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { newId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
 import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkNodeLevel } from "../store/cluster-level.ts";
+import type { DutyOptions } from "../store/duty.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { settleAddresses } from "./address-claim.ts";
@@ -54,13 +53,10 @@ import { signingRoot, trustedRoots } from "./root-rotation.ts";
 import { forgetFormerManager } from "./succession.ts";
 import { rotationBasis } from "./wanted-root.ts";
 
-export interface NodeCaOptions {
-  readonly store: Store;
+export interface NodeCaOptions extends DutyOptions {
   readonly consensus: Pick<Consensus, "status" | "leadership">;
-  readonly clock: Clock;
   /** Must be unpredictable, since ids are drawn from it. */
   readonly rng: Rng;
-  readonly logger: Logger;
 }
 
 interface Issuer extends NodeCaOptions {

@@ -2,13 +2,12 @@
 
 import { abortWith } from "../../shared/node/abort-with.ts";
 import { backoffMs } from "../../shared/util/backoff.ts";
-import type { Clock, Timer } from "../../shared/util/clock.ts";
+import type { Timer } from "../../shared/util/clock.ts";
 import { asClusterError, ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Consensus, RaftMember, StateImage } from "../raft/consensus.ts";
 import { takeBackup } from "../store/backup-driver.ts";
-import type { Store } from "../store/types.ts";
+import type { DutyOptions } from "../store/duty.ts";
 import { compareStates } from "./compare-driver.ts";
 import { Examination } from "./examination-driver.ts";
 import { findManager, managerName } from "./managers.ts";
@@ -17,14 +16,11 @@ import { type Ask, inTime, type Managers, partsOf } from "./peer-driver.ts";
 import { type RepairPorts, refused, repairFromHere } from "./repair-driver.ts";
 import type { RangeCache } from "./state-hash.ts";
 
-export interface ConsistencyOptions {
-  readonly store: Store;
+export interface ConsistencyOptions extends DutyOptions {
   readonly consensus: Consensus;
   readonly image: () => StateImage;
   readonly managers: Managers;
-  readonly clock: Clock;
   readonly rng: Rng;
-  readonly logger: Logger;
 }
 
 export const PERIOD_MS = 300_000;

@@ -6,12 +6,11 @@
 import type { NodeDescription } from "../../shared/domain/objects.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import type { Logger } from "../../shared/util/logger.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
-import type { Change, Store, WriteTx } from "../store/types.ts";
+import type { DutyOptions } from "../store/duty.ts";
+import type { Change, WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { WritePace } from "../store/write-pace.ts";
 import {
@@ -25,10 +24,7 @@ import {
 import { SmallStarts } from "./small-starts.ts";
 import { applyStatuses, type StatusBatch, StatusQueue } from "./statuses.ts";
 
-export interface ReportOptions {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface ReportOptions extends DutyOptions {
   /** Every batch of the session up to `seq` is written or dropped. */
   readonly onWritten: (session: string, seq: number) => void;
   readonly complain: (nodeId: NodeId, reason: string) => void;

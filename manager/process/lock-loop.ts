@@ -4,23 +4,18 @@
  */
 
 import { Reconciler } from "../../shared/node/reconciler.ts";
-import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import type { Logger } from "../../shared/util/logger.ts";
 import type { RunningConsensus } from "../raft/options.ts";
 import { sealingKeyOf } from "../raft/options.ts";
+import type { DutyOptions } from "../store/duty.ts";
 import { onChange } from "../store/on-change.ts";
 import { theCluster } from "../store/the-cluster.ts";
-import type { Store } from "../store/types.ts";
 
-export interface LockLoopOptions {
-  readonly store: Store;
+export interface LockLoopOptions extends DutyOptions {
   readonly consensus: Pick<RunningConsensus, "changeKeys">;
   readonly onUnlockKey: (key: Uint8Array) => void;
   /** The state on disk is encrypted with this key; empty for none. */
   readonly unlockKey: Uint8Array;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 const RETRY_MS = 5_000;

@@ -2,24 +2,21 @@
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import { LeasedSlots } from "../../../shared/node/leased-slots.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
-import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import type { Logger } from "../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../shared/util/loop-ports.ts";
 import type { LogChunk, Runtime } from "../../runtime/runtime.ts";
 import type { KnownTask } from "../../task/worker-loop.ts";
 import { isWithoutLog, logTaskOf } from "./log-task.ts";
 import { textBlocks } from "./log-text.ts";
 import { type LogStore, PART_BYTES } from "./store-driver.ts";
 
-export interface LogKeeperOptions {
+export interface LogKeeperOptions extends LoopPorts {
   readonly store: LogStore;
   /** Resolves when the store has loaded. */
   readonly loaded: Promise<void>;
   readonly runtime: Pick<Runtime, "inspect" | "logs" | "logRotatedAt">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const COPIES_AT_ONCE = 3;

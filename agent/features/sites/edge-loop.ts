@@ -4,10 +4,10 @@ import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { noteFailure } from "../../../shared/node/loop-health.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import type { Logger } from "../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../shared/util/loop-ports.ts";
 import type { Probe } from "../../capability/probe.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";
 import { isUp } from "../../network/own-service.ts";
@@ -33,7 +33,7 @@ import { Traffic } from "./traffic.ts";
 import { Waker } from "./waker/waker-server.ts";
 import { type Pool, poolOf, type Wanted } from "./wanted.ts";
 
-export interface EdgeLoopOptions {
+export interface EdgeLoopOptions extends LoopPorts {
   readonly program: Program;
   readonly model: NetworkModel;
   readonly reports: Reports;
@@ -43,9 +43,6 @@ export interface EdgeLoopOptions {
   readonly firewall: EdgeFirewall;
   readonly firewallMemory: FirewallMemory;
   readonly holdStop: (taskId: TaskId) => () => void;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const TICK_MS = 1_000;

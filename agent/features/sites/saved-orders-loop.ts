@@ -9,10 +9,9 @@ import { SETTINGS_KEY, type SiteOrder } from "../../../shared/features/sites/sit
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Clock } from "../../../shared/util/clock.ts";
 import { anything, conform, map } from "../../../shared/util/document.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { Logger } from "../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../shared/util/loop-ports.ts";
 import type { Orders } from "./orders.ts";
 
 const SITES_FILE = "sites.json";
@@ -24,11 +23,8 @@ const RETRY_MS = 5_000;
 /** A write takes all sites, so the next one waits a millisecond for each, and this long at most. */
 const MOST_PAUSE_MS = 1_000;
 
-export interface SavedOrdersOptions {
+export interface SavedOrdersOptions extends LoopPorts {
   readonly folder: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 export function removeSavedOrders(folder: string): Promise<void> {

@@ -2,26 +2,22 @@
 
 import type { Outbox, Receiver } from "../../../shared/domain/objects.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
-import { type Clock, type Instant, nextTick } from "../../../shared/util/clock.ts";
+import { type Instant, nextTick } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import type { Logger } from "../../../shared/util/logger.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { Consensus } from "../../raft/consensus.ts";
+import type { DutyOptions } from "../../store/duty.ts";
 import { onChange } from "../../store/on-change.ts";
-import type { Store } from "../../store/types.ts";
 import type { Outcome } from "./adapters/post.ts";
 import type { AttemptCounts } from "./metrics.ts";
 import { compose, observe, type Situation, settle } from "./outbox.ts";
 import type { Message } from "./wording.ts";
 
-export interface CourierPorts {
-  readonly store: Store;
+export interface CourierPorts extends DutyOptions {
   readonly consensus: Pick<Consensus, "status" | "onStatus">;
-  readonly clock: Clock;
   readonly rng: Rng;
-  readonly logger: Logger;
   readonly counts: AttemptCounts;
   readonly post: (receiver: Receiver, message: Message, signal: AbortSignal) => Promise<Outcome>;
 }

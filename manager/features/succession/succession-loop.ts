@@ -12,10 +12,10 @@ import type { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { TlsIdentity } from "../../../shared/node/tls.ts";
-import { type Clock, type Instant, nextTick } from "../../../shared/util/clock.ts";
+import { type Instant, nextTick } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { Logger } from "../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../shared/util/loop-ports.ts";
 import { isForceUnrecorded } from "../../ca/succession.ts";
 import type { Consensus, RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -34,16 +34,13 @@ import type { SecondCluster } from "./view.ts";
 
 type Note = skep.v1.SuccessionNote.$Properties;
 
-export interface SuccessionPorts {
+export interface SuccessionPorts extends LoopPorts {
   readonly start: Pick<ManagerStart, "stateDir" | "advertiseAddr" | "overruledMs">;
   readonly tls: TlsIdentity;
   readonly store: Pick<Store, "view">;
   readonly consensus: Pick<Consensus, "status" | "onStatus">;
   /** False while the store is older than the state on disk, and may lack its own succession. */
   readonly isLoaded: () => boolean;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 interface Heard {

@@ -6,9 +6,9 @@
 
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
-import { type Clock, type Instant, nextTick } from "../../../../shared/util/clock.ts";
+import { type Instant, nextTick } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import type { Logger } from "../../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../../shared/util/loop-ports.ts";
 import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import type { LinkView } from "../commands/links.ts";
@@ -19,7 +19,7 @@ import { isOfOwnNamespace, otherNamespaceOf } from "../watch/monitor-line.ts";
 import type { ContainerPlane } from "./container-plane-driver.ts";
 import { probeTable } from "./probe-driver.ts";
 
-export interface ContainerChecksOptions {
+export interface ContainerChecksOptions extends LoopPorts {
   readonly containers: Pick<ContainerPlane, "verify" | "suspectAll" | "size">;
   /** These run in the engine's namespace. */
   readonly commands: Pick<NetCommands, "follow" | "list">;
@@ -28,9 +28,6 @@ export interface ContainerChecksOptions {
   readonly isOwnNamespace: boolean;
   readonly node: Pick<JoinedNode, "monitorDevices">;
   readonly hints: Hints;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const PERIOD_MS = 5_000;

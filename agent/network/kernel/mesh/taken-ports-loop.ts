@@ -4,18 +4,15 @@
  */
 
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
-import type { Clock, Instant } from "../../../../shared/util/clock.ts";
+import type { Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import type { Logger } from "../../../../shared/util/logger.ts";
+import type { LoopPorts } from "../../../../shared/util/loop-ports.ts";
 import type { HostPlane } from "../host/host-plane-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
 
-export interface TakenPortsOptions {
+export interface TakenPortsOptions extends LoopPorts {
   readonly host: Pick<HostPlane, "taken" | "lookForFreedPorts">;
   readonly passes: Pick<ReconcileLoop, "next">;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
 }
 
 const POLL_MS = 750;

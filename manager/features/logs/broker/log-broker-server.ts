@@ -11,18 +11,17 @@ import {
 } from "../../../../shared/domain/gen/objects.ts";
 import type { CallContext, GrpcServer } from "../../../../shared/node/grpc/server.ts";
 import type { MessageStream } from "../../../../shared/node/grpc/stream.ts";
-import type { Clock, Instant, Timer } from "../../../../shared/util/clock.ts";
+import type { Instant, Timer } from "../../../../shared/util/clock.ts";
 import { asClusterError, ClusterError } from "../../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
 import { newId } from "../../../../shared/util/ids.ts";
 import { ItemQueue } from "../../../../shared/util/item-queue.ts";
-import type { Logger } from "../../../../shared/util/logger.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import type { Rng } from "../../../../shared/util/rng.ts";
 import type { LogItem, LogOptions, LogSelector, ReadLogs } from "../../../api/log-types.ts";
 import type { LeaderLoop } from "../../../dispatcher/dispatcher-loop.ts";
 import type { Consensus } from "../../../raft/consensus.ts";
-import type { Store } from "../../../store/types.ts";
+import type { DutyOptions } from "../../../store/duty.ts";
 import { decodeItem, decodeLine, encodeItem } from "./log-codec.ts";
 import { asksFor, Reading, tasksToRead } from "./reading.ts";
 
@@ -34,12 +33,9 @@ type PublishStream = MessageStream<skep.v1.PublishLogsMessage.$Properties, never
 
 export type AgentLines = Pick<LeaderLoop, "sendSubscription" | "onConnection">;
 
-export interface LogBrokerOptions {
-  readonly store: Store;
+export interface LogBrokerOptions extends DutyOptions {
   readonly consensus: Consensus;
-  readonly clock: Clock;
   readonly rng: Rng;
-  readonly logger: Logger;
   readonly agents: () => AgentLines | undefined;
   readonly openRead: (addr: string, signal: AbortSignal) => ReadStream;
 }
