@@ -17,10 +17,6 @@ export class AddressBook {
   /** Subnets never overlap, so a fixed address needs no network here, and may come before it. */
   readonly #reserved: Map<IpAddress, number> = new Map();
 
-  has(id: NetworkId): boolean {
-    return this.#networks.has(id);
-  }
-
   putNetwork(network: Network): void {
     if (network.ipam === undefined || this.#networks.has(network.id)) return;
     const segments = segmentsOf(network.ipam.pools).map((pools) =>

@@ -9,10 +9,6 @@ export class Heap<T> {
     for (let at = (this.#items.length >> 1) - 1; at >= 0; at--) this.#sink(at);
   }
 
-  get size(): number {
-    return this.#items.length;
-  }
-
   peek(): T | undefined {
     return this.#items[0];
   }

@@ -23,11 +23,9 @@ export interface LogPublisherOptions {
   readonly runtime: Pick<Runtime, "logs">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Default 10 MB/s, as in Swarm. */
-  readonly bytesPerSecond?: number;
 }
 
-const DEFAULT_RATE = 10_000_000;
+const BYTES_PER_SECOND = 10_000_000;
 const BURST = 1_000_000;
 const BATCH_BYTES = 64 << 10;
 const BATCH_LINES = 500;
@@ -53,7 +51,7 @@ export class LogPublisher implements LogSubscriptions {
 
   constructor(options: LogPublisherOptions) {
     this.#options = options;
-    this.#rate = new Allowance(BURST, options.bytesPerSecond ?? DEFAULT_RATE);
+    this.#rate = new Allowance(BURST, BYTES_PER_SECOND);
   }
 
   subscribe(subscription: LogSubscription, connection: ManagerConnection): void {

@@ -51,10 +51,6 @@ export class EventLog {
     }
   }
 
-  has(id: string): boolean {
-    return this.#entries.has(id);
-  }
-
   /** Returns the event to send, if any. */
   add(happening: Happening): TimelineEvent | undefined {
     const { group, ...own } = happening;

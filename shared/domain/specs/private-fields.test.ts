@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { map, object, string } from "../../util/document.ts";
 import { NETWORK_SPEC, SECRET_SPEC, SERVICE_SPEC } from "../spec.ts";
-import { labelsWithoutValues, optionsWithoutValues, withoutValues } from "./private-fields.ts";
+import { labelsWithoutValues, withoutValues } from "./private-fields.ts";
 
 const container = (ContainerSpec) =>
   withoutValues({ TaskTemplate: { ContainerSpec } }, SERVICE_SPEC).TaskTemplate.ContainerSpec;
@@ -44,6 +45,8 @@ test.each([
 });
 
 test("keeps the options that say where a volume is stored", () => {
+  const shape = object({ Options: map(string) });
+  const optionsWithoutValues = (Options) => withoutValues({ Options }, shape).Options;
   const folder = { type: "none", o: "bind,ro", device: "/srv" };
   expect(optionsWithoutValues(folder)).toEqual(folder);
   const share = { type: "cifs", o: "rw,username=ann,password=a,,b", token: "x" };

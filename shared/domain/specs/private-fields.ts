@@ -131,10 +131,6 @@ export function labelsWithoutValues(labels: Labels, hide: Hide = hideAlike): Lab
   return eachOf(label)(labels, "Labels", hide);
 }
 
-export function optionsWithoutValues(options: Labels, hide: Hide = hideAlike): Labels {
-  return eachOf(option)(options, "Options", hide);
-}
-
 function copyOf(value: unknown, shape: Shape, field: string, hide: Hide): unknown {
   if (shape.kind === "list") {
     return (value as readonly unknown[]).map((item) => copyOf(item, shape.of, field, hide));

@@ -19,7 +19,6 @@ export interface ChannelOptions {
   readonly serverName: ServerName;
   /** Silence before a ping, and then before giving up. */
   readonly keepaliveMs?: number;
-  readonly maxReconnectMs?: number;
   /** What the peer may send ahead, if it is much. HTTP/2's 64 KB are slow over a long distance. */
   readonly windowBytes?: number;
 }
@@ -131,7 +130,7 @@ function clientOptions(options: ChannelOptions): ClientOptions {
     "grpc.max_receive_message_length": MAX_MESSAGE_BYTES,
     "grpc.max_send_message_length": MAX_MESSAGE_BYTES,
     "grpc.initial_reconnect_backoff_ms": 100,
-    "grpc.max_reconnect_backoff_ms": options.maxReconnectMs ?? 2_000,
+    "grpc.max_reconnect_backoff_ms": 2_000,
     ...(options.windowBytes && { "grpc-node.flow_control_window": options.windowBytes }),
     // Ignore http_proxy, which is for images.
     "grpc.enable_http_proxy": 0,

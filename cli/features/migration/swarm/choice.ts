@@ -25,8 +25,6 @@ export interface Choice {
   readonly way: Way;
   /** Phrases for people, such as "has the volume shop_data". */
   readonly reasons: readonly string[];
-  /** True if the service has data on its nodes, or may have. */
-  readonly hasData: boolean;
   /** An estimate. `atMostMs` holds if the task ignores its stop signal until it is killed. */
   readonly gap: { readonly expectedMs: number; readonly atMostMs: number };
 }
@@ -39,20 +37,19 @@ const HEALTH_INTERVAL_MS = 30_000;
 
 export function chooseWay(swarm: SwarmSnapshot, service: SwarmService): Choice {
   const data = dataOf(swarm, service);
-  const common = { service, hasData: data.length > 0 };
   const { Mode, UpdateConfig } = service.Spec;
   const replicas = Mode?.Replicated?.Replicas;
   const idle = whyIdle(swarm, service);
-  if (idle !== undefined) return { ...common, way: "idle", reasons: [idle], gap: NO_GAP };
+  if (idle !== undefined) return { service, way: "idle", reasons: [idle], gap: NO_GAP };
   const isSeveral = (replicas ?? 0) > 1;
   const reasons = [...data, ...exclusiveNeedsOf(swarm, service)];
   if (isJob(service)) reasons.unshift("is a job that still runs");
   else if (!isSeveral && UpdateConfig?.Order !== "start-first") {
     reasons.push(`has one ${Mode?.Global ? "task on each node" : "replica"} and no start-first`);
   }
-  if (reasons.length > 0) return { ...common, way: "restart", reasons, gap: gapOf(swarm, service) };
+  if (reasons.length > 0) return { service, way: "restart", reasons, gap: gapOf(swarm, service) };
   const reason = `has no data, and ${isSeveral ? `${replicas} replicas` : "start-first"}`;
-  return { ...common, way: "overlap", reasons: [reason], gap: NO_GAP };
+  return { service, way: "overlap", reasons: [reason], gap: NO_GAP };
 }
 
 /** Returns undefined if a task of the service runs, or should run. */

@@ -18,7 +18,6 @@ import {
 export interface Group {
   /** The names of its stacks, and of its services without a stack, joined by "+". */
   readonly name: string;
-  readonly stacks: readonly string[];
   /** The networks that tie the group together. No other group uses them. */
   readonly networks: readonly ApiNetwork[];
   /** Sorted by the service's name. */
@@ -44,7 +43,6 @@ export function groupsOf(swarm: SwarmSnapshot): readonly Group[] {
     const used = new Set(services.flatMap((service) => networks.get(service) ?? []));
     groups.push({
       name: distinct(services.map((service) => stackOf(service) ?? service.Spec.Name)).join("+"),
-      stacks: distinct(services.flatMap((service) => stackOf(service) ?? [])),
       networks: swarm.networks.filter((network) => used.has(network)),
       members: services.map((service) => chooseWay(swarm, service)),
     });
