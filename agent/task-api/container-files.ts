@@ -1,12 +1,15 @@
 /** Copies files from and to a process task with tar(1), as the task's user. */
+
+import { once } from "node:events";
 import { posix } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { collect } from "../../shared/node/programs/run.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import { spawnBeside } from "./exec-driver.ts";
 
-const MAX_ERROR_CHARACTERS = 1_000;
+const MAX_ERROR_BYTES = 1_000;
 
 /** Bits of Go's os.FileMode, which clients read. */
 const GO_DIRECTORY = 2 ** 31;
@@ -54,24 +57,14 @@ async function run(
   { from, to }: { readonly from?: Readable; readonly to?: Writable } = {},
 ): Promise<string> {
   const child = spawnBeside(task, { Cmd: argv });
-  let [output, error] = ["", ""];
-  child.stderr.on("data", (part: Buffer) => {
-    if (error.length < MAX_ERROR_CHARACTERS) error += part.toString();
-  });
-  if (to === undefined) {
-    child.stdout.on("data", (part: Buffer) => {
-      output += part.toString();
-    });
-  }
-  const exit = new Promise<number | null>((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", resolve);
-  });
+  const error = collect(child.stderr, MAX_ERROR_BYTES);
+  const output = to === undefined ? collect(child.stdout) : () => "";
+  const exit = once(child, "close");
   // tar(1) may end before it has read everything.
   const sent = from === undefined ? child.stdin.end() : pipeline(from, child.stdin).catch(() => {});
   const received = to === undefined ? undefined : pipeline(child.stdout, to);
   // All at once: a rejection that nothing awaits yet would end skepd.
-  const [code] = await Promise.all([exit, sent, received]);
-  if (code !== 0) throw new ClusterError("INVALID_ARGUMENT", error.trim() || argv.join(" "));
-  return output;
+  const [[code]] = await Promise.all([exit, sent, received]);
+  if (code !== 0) throw new ClusterError("INVALID_ARGUMENT", error().trim() || argv.join(" "));
+  return output();
 }

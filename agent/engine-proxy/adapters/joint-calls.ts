@@ -10,6 +10,7 @@ import {
 import { eventFormatOf } from "../../../shared/domain/api/event-stream.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { filtersOf } from "../../../shared/node/docker-query.ts";
+import { readBytes } from "../../../shared/node/read-bytes.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { endToEnd, forward, relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
@@ -127,10 +128,9 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
 }
 
 async function relayRefusal(answer: IncomingMessage, exchange: Exchange): Promise<void> {
-  const parts: Buffer[] = [];
-  for await (const part of answer) parts.push(part);
+  const body = await readBytes(answer);
   exchange.response.writeHead(answer.statusCode ?? 502, { "Content-Type": "application/json" });
-  exchange.response.end(Buffer.concat(parts));
+  exchange.response.end(body);
 }
 
 /**

@@ -6,6 +6,7 @@ import type { Duplex } from "node:stream";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { parsePort } from "../../../shared/domain/network/values.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { collect } from "../../../shared/node/programs/run.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -55,10 +56,7 @@ function dialIn(pid: number, port: number): Promise<Socket | undefined> {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
     limitMs: DIAL_TIMEOUT_MS,
   });
-  let complaint = "";
-  child.stderr.on("data", (part: Buffer) => {
-    complaint += part.toString();
-  });
+  const complaint = collect(child.stderr);
   return new Promise((resolve, reject) => {
     child.once("message", (_word, handle) => {
       const task = handle as Socket | undefined;
@@ -68,7 +66,7 @@ function dialIn(pid: number, port: number): Promise<Socket | undefined> {
     child.once("error", reject);
     child.once("close", () => {
       reject(
-        new ClusterError("UNAVAILABLE", `cannot enter the task's network: ${complaint.trim()}`),
+        new ClusterError("UNAVAILABLE", `cannot enter the task's network: ${complaint().trim()}`),
       );
     });
   });

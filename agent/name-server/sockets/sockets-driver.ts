@@ -6,6 +6,7 @@ import { Socket } from "node:dgram";
 import { once } from "node:events";
 import { Server } from "node:net";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { collect } from "../../../shared/node/programs/run.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
@@ -25,16 +26,13 @@ export async function openSockets(users: SocketUsers, signal: AbortSignal): Prom
     stdio: ["ignore", "ignore", "pipe", "ipc"],
     signal,
   });
-  let complaint = "";
-  child.stderr.on("data", (part: Buffer) => {
-    complaint += part.toString();
-  });
+  const complaint = collect(child.stderr);
   child.on("message", (_transport, socket) => {
     if (socket instanceof Socket) users.udp(socket);
     else if (socket instanceof Server) users.tcp(socket);
   });
   const [code] = await once(child, "close");
-  if (code !== 0) throw new Error(complaint.trim() || `unshare: exit status ${code}`);
+  if (code !== 0) throw new Error(complaint().trim() || `unshare: exit status ${code}`);
   await new NetCommands([]).ip([cmd`link set ${device} arp off up`], signal);
   return device;
 }

@@ -104,7 +104,8 @@ function outcomeOf(code: number | null, end: string, stdout: string, stderr: str
   return { code: -1, stdout, stderr: `${end}\n${stderr}`.trimEnd() };
 }
 
-function collect(pipe: Readable, mostBytes: number = Infinity): () => string {
+/** Returns a function that gives the pipe's text so far. */
+export function collect(pipe: Readable, mostBytes: number = Infinity): () => string {
   const parts: Buffer[] = [];
   let bytes = 0;
   pipe.on("data", (part: Buffer) => {
