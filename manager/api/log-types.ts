@@ -1,24 +1,19 @@
 /** Requests for logs, and their lines. */
 
 import type { ReadLogsRequest } from "../../shared/domain/gen/objects.ts";
-import type { Instant } from "../../shared/util/clock.ts";
+import type { OutputLine } from "../../shared/node/docker-frames.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 
 export type ReadLogs = ReadLogsRequest;
 export type LogSelector = Omit<ReadLogs, "options">;
 export type LogOptions = ReadLogs["options"];
 
-export interface LogLine {
+export interface LogLine extends OutputLine {
   readonly taskId: TaskId;
   readonly nodeId: NodeId;
   readonly serviceId: ServiceId;
-  readonly timestampMs: Instant;
-  /** Below the millisecond. */
-  readonly timestampNanos: number;
-  readonly stream: "stdout" | "stderr";
   /** The log driver's `k=v` pairs, URL-encoded and separated by commas. */
   readonly attributes?: string;
-  readonly data: Uint8Array;
 }
 
 export interface LogItem {

@@ -1,6 +1,7 @@
 /** Creates a cluster and its only manager, for `docker swarm init` and restored clusters. */
 import { randomBytes } from "node:crypto";
 import { formatJoinToken, formatTokenSecret } from "../../shared/domain/nodes/join-token.ts";
+import type { NewCluster } from "../../shared/domain/nodes/manager-ipc.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";
@@ -22,13 +23,7 @@ import type { WriteTx } from "../store/types.ts";
 import { certificateLifeMs, newNode, parseAvailability } from "./issuance.ts";
 import { type NextTokens, signingRoot, trustedRoots } from "./root-rotation.ts";
 
-export interface InitOptions {
-  readonly spec: SwarmSpec;
-  readonly availability: string;
-  readonly autoLock: boolean;
-  readonly defaultAddrPool: readonly string[];
-  readonly subnetSize: number;
-  readonly dataPathPort: number;
+export interface InitOptions extends NewCluster {
   /** Without a port. */
   readonly addr: string;
 }

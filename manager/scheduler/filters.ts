@@ -7,6 +7,7 @@
 import { GPU } from "../../shared/domain/devices/node-devices.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
+import type { GenericResource } from "../../shared/domain/objects.ts";
 import type { Mount, TaskSpec } from "../../shared/domain/spec.ts";
 import {
   type Constraint,
@@ -18,7 +19,7 @@ import { type Platform, platformFits } from "../../shared/domain/specs/platform.
 import type { FilterName, NodeRefusal } from "../../shared/domain/task-reasons/placement.ts";
 import { formatBytesRoundedDown } from "../../shared/util/size.ts";
 import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
-import { type GenericNeed, hasEnough } from "./generic-resources.ts";
+import { hasEnough } from "./generic-resources.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
 /** A filter's name, or `maxReplicas`: the service's own limit. */
@@ -29,7 +30,7 @@ const MAX_REPLICAS: Rejection = "maxReplicas";
 export interface Room {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
-  readonly generic: readonly GenericNeed[];
+  readonly generic: readonly GenericResource[];
   /** "tcp/8080", … */
   readonly hostPorts: readonly string[];
 }
@@ -233,7 +234,7 @@ function missingResources({ nanoCpus, memoryBytes, generic }: Room, node: Schedu
       `${formatBytesRoundedDown(memoryBytes)} of memory needed, ${formatBytesRoundedDown(node.freeMemoryBytes)} free`,
     );
   }
-  const isMet = (need: GenericNeed): boolean => {
+  const isMet = (need: GenericResource): boolean => {
     const named = generic.filter(({ kind, value }) => kind === need.kind && value !== undefined);
     return hasEnough(node.freeGeneric, need.value === undefined ? [need, ...named] : [need]);
   };
@@ -243,7 +244,7 @@ function missingResources({ nanoCpus, memoryBytes, generic }: Room, node: Schedu
   return missing.join("; ");
 }
 
-function shortageOf({ kind }: GenericNeed, { node }: SchedulerNode): string {
+function shortageOf({ kind }: GenericResource, { node }: SchedulerNode): string {
   if (node.description?.resources.generic.some((one) => one.kind === kind)) return "not free";
   const lacksCdi = kind === GPU && node.description?.devices?.hasCdi === false;
   return lacksCdi ? "and its engine has no CDI" : "and it has none";

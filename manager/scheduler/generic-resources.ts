@@ -4,13 +4,6 @@
  */
 import type { GenericResource } from "../../shared/domain/objects.ts";
 
-export interface GenericNeed {
-  readonly kind: string;
-  /** Set when the task wants this name. */
-  readonly value?: string;
-  readonly count: number;
-}
-
 interface KindStock {
   count: number;
   /** Sorted, so that equal claims get equal names. */
@@ -50,15 +43,18 @@ export function withdraw(stock: GenericStock, resources: readonly GenericResourc
 /** A count is met beside the names that the task asks for. */
 function namesFor(
   stock: GenericStock | undefined,
-  { kind }: GenericNeed,
-  needs: readonly GenericNeed[],
+  { kind }: GenericResource,
+  needs: readonly GenericResource[],
 ): readonly string[] {
   const names = stock?.get(kind)?.names ?? [];
   if (needs.length === 1) return names;
   return names.filter((name) => !needs.some((one) => one.kind === kind && one.value === name));
 }
 
-export function hasEnough(stock: GenericStock | undefined, needs: readonly GenericNeed[]): boolean {
+export function hasEnough(
+  stock: GenericStock | undefined,
+  needs: readonly GenericResource[],
+): boolean {
   return needs.every((need) => {
     const held = stock?.get(need.kind);
     if (held === undefined) return false;
@@ -70,7 +66,7 @@ export function hasEnough(stock: GenericStock | undefined, needs: readonly Gener
 /** Takes nothing. Call `hasEnough` first. */
 export function choose(
   stock: GenericStock | undefined,
-  needs: readonly GenericNeed[],
+  needs: readonly GenericResource[],
 ): readonly GenericResource[] {
   return needs.flatMap((need): GenericResource[] => {
     if (need.value !== undefined) return [{ kind: need.kind, value: need.value, count: 1 }];

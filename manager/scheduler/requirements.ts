@@ -2,7 +2,7 @@
  * What a service's spec demands of a node, read once per version of the spec. Services with equal
  * demands share one RequirementClass, and so one pool of nodes.
  */
-import type { Port } from "../../shared/domain/objects.ts";
+import type { GenericResource, Port } from "../../shared/domain/objects.ts";
 import type { TaskSpec } from "../../shared/domain/spec.ts";
 import {
   type Check,
@@ -12,7 +12,6 @@ import {
   demandsOf,
   type Room,
 } from "./filters.ts";
-import type { GenericNeed } from "./generic-resources.ts";
 
 export interface RequirementClass {
   /** Equal for equal demands. */
@@ -86,11 +85,11 @@ export function spreadsOf({ Placement }: TaskSpec): readonly string[] {
   return labels.filter((label) => /^(node|engine)\.labels\../i.test(label));
 }
 
-function genericOf({ Resources }: TaskSpec): readonly GenericNeed[] {
+function genericOf({ Resources }: TaskSpec): readonly GenericResource[] {
   const wanted = Resources?.Reservations?.GenericResources;
   if (!wanted) return NONE;
   return wanted.flatMap(
-    ({ DiscreteResourceSpec: discrete, NamedResourceSpec: named }): GenericNeed[] => {
+    ({ DiscreteResourceSpec: discrete, NamedResourceSpec: named }): GenericResource[] => {
       const count = discrete?.Value ?? 0;
       return [
         ...(count > 0 ? [{ kind: discrete?.Kind ?? "", count }] : []),

@@ -38,15 +38,7 @@ export interface ManagerStart {
   readonly raftPort: number;
   readonly hostname: string;
   readonly how:
-    | {
-        readonly kind: "init";
-        readonly spec: SwarmSpec;
-        readonly availability: string;
-        readonly autoLock: boolean;
-        readonly defaultAddrPool: readonly string[];
-        readonly subnetSize: number;
-        readonly dataPathPort: number;
-      }
+    | ({ readonly kind: "init" } & NewCluster)
     /** These managers should add the node to Raft. */
     | { readonly kind: "join"; readonly remoteAddrs: readonly string[] }
     | { readonly kind: "restart"; readonly forceNewCluster: boolean }
@@ -151,3 +143,13 @@ export type FromManager =
   | { readonly kind: "superseded"; readonly by: Successor }
   /** The node left Raft, and the process exits next. */
   | { readonly kind: "removed" };
+
+/** What `init` says of a new cluster. */
+export interface NewCluster {
+  readonly spec: SwarmSpec;
+  readonly availability: string;
+  readonly autoLock: boolean;
+  readonly defaultAddrPool: readonly string[];
+  readonly subnetSize: number;
+  readonly dataPathPort: number;
+}
