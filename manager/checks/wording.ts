@@ -2,6 +2,7 @@
 
 import type { Evidence } from "../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
+import { fnv1a } from "../../shared/util/fnv.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
 import { commandErrorIn } from "./command-error.ts";
 
@@ -66,7 +67,5 @@ export function gistOf(error: string): string {
 
 /** FNV-1a. It makes short keys and ids of long texts, and protects nothing. */
 export function hashOf(text: string): string {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  return (hash >>> 0).toString(36);
+  return fnv1a(text).toString(36);
 }

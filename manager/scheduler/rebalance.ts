@@ -135,10 +135,7 @@ function spreadOf(
   const requirements = first && view.requirementsOf({ ...first, specVersion: service.specVersion });
   if (requirements === undefined) return undefined;
   const { class: demands, maxReplicas, spreads } = requirements;
-  const byNode = new Map<NodeId, Task[]>();
-  for (const task of tasks) {
-    byNode.getOrInsert(task.nodeId, []).push(task);
-  }
+  const byNode = Map.groupBy(tasks, ({ nodeId }) => nodeId);
   const branches = new Map<string, Count>();
   const places = view.nodes.flatMap((node): Place[] => {
     if (node === undefined) return [];

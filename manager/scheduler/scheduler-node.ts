@@ -1,6 +1,7 @@
 /** A node's free resources. */
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
+import { fnv1a } from "../../shared/util/fnv.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Room } from "./filters.ts";
 import type { GenericStock } from "./generic-resources.ts";
@@ -116,9 +117,7 @@ export class SchedulerNode {
  * this one does (FNV-1a).
  */
 function rankOf(id: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < id.length; at++) hash = Math.imul(hash ^ id.charCodeAt(at), 0x01000193);
-  return hash >>> 0;
+  return fnv1a(id);
 }
 
 export function comesBefore(a: SchedulerNode, b: SchedulerNode): boolean {

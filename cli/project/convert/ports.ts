@@ -18,11 +18,8 @@ interface Published {
 
 export function portsOf(scope: ServiceScope): Part {
   const { service, stored } = scope;
-  const byPort = new Map<string, Published[]>();
-  for (const [at, port] of reachablePorts(scope).entries()) {
-    const one = publishedOf(scope, port, at);
-    byPort.set(keyOf(one.port), [...(byPort.get(keyOf(one.port)) ?? []), one]);
-  }
+  const published = reachablePorts(scope).map((port, at) => publishedOf(scope, port, at));
+  const byPort = Map.groupBy(published, ({ port }) => keyOf(port));
   // Versions of Docker's CLI sort ports differently, and another order would replace the tasks.
   const order = (stored?.EndpointSpec?.Ports ?? []).map(keyOf);
   const groups = [...byPort]

@@ -21,7 +21,7 @@ import {
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { readCertificates } from "../sites/certificates/pem-bundle.ts";
+import { parseRoots } from "../sites/certificates/pem-bundle.ts";
 import { SECRET_PREFIX } from "./formats.ts";
 import { emptyOutbox, noteAttempt } from "./outbox.ts";
 import { checkUrlFits, guessFormat, parseUrl } from "./receiver-url.ts";
@@ -40,7 +40,6 @@ const ONLY_FOR_MESSAGES = ["Format", "Severity", "Deploys", "Logs"] as const;
 
 const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const MAX_RECEIVERS = 16;
-const MAX_CA_LENGTH = 32 << 10;
 
 export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
   const settings = conform(document, SETTINGS, "");
@@ -59,7 +58,7 @@ export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
   if (Name !== undefined && !NAME.test(Name)) {
     refuse("Name", `${showName(Name)}: expected at most 64 letters, digits, dots, - and _`);
   }
-  const caPem = CA === undefined ? undefined : parseRoots(CA, url);
+  const caPem = CA === undefined ? undefined : parseReceiverRoots(CA, url);
   return (tx, _now, { newId }) => {
     const others = [...tx.all("receiver")];
     const name = Name ?? freeName(others, Format);
@@ -112,13 +111,9 @@ function freeName(others: readonly Receiver[], format: ReceiverFormat): string {
   return name;
 }
 
-/** Keeps only the certificates, in case the file has a key too. */
-function parseRoots(text: string, url: URL): string {
+function parseReceiverRoots(text: string, url: URL): string {
   if (url.protocol !== "https:") refuse("CA", "expected it only with an https:// URL");
-  const roots = readCertificates(text)?.join("") ?? "";
-  if (roots === "") refuse("CA", "expected the receiver's root certificate, in PEM");
-  if (roots.length > MAX_CA_LENGTH) refuse("CA", `expected at most ${MAX_CA_LENGTH} bytes`);
-  return roots;
+  return parseRoots(text, "receiver");
 }
 
 /** A user may have given the URL in place of the name. */

@@ -35,11 +35,9 @@ export function waitingTasks(
   now: Instant,
   advise?: (task: Task) => WaitAdvice,
 ): readonly WaitingTasks[] {
-  const groups = new Map<string, Task[]>();
-  for (const task of tasks) {
-    const key = JSON.stringify([reasonOf(tx, task, now), task.specVersion, task.status.state]);
-    groups.getOrInsert(key, []).push(task);
-  }
+  const groups = Map.groupBy(tasks, (task) =>
+    JSON.stringify([reasonOf(tx, task, now), task.specVersion, task.status.state]),
+  );
   return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];

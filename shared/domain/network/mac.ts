@@ -3,6 +3,8 @@
  * they know a task.
  */
 
+import { fnv1a } from "../../util/fnv.ts";
+
 declare const brand: unique symbol;
 /** Six bytes in lower-case hex, with colons. */
 export type MacAddress = string & { readonly [brand]: "MacAddress" };
@@ -25,10 +27,7 @@ export function macOfIpv4(address: string): MacAddress {
 
 /** 02:43 and the FNV-1a hash of the text. */
 export function macOfIpv6(address: string): MacAddress {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < address.length; i++) {
-    hash = Math.imul(hash ^ address.charCodeAt(i), 0x01000193) >>> 0;
-  }
+  const hash = fnv1a(address);
   const bytes = [24, 16, 8, 0].map((shift) => hex((hash >>> shift) & 255));
   return ["02", "43", ...bytes].join(":") as MacAddress;
 }

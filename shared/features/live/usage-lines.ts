@@ -21,11 +21,8 @@ const MAX_LINES = 100;
 /** Averages of each step, from measurements in order. */
 export function usageChart(measured: readonly UsagePoint[], range: ChartRange): UsageChart {
   const { fromMs, toMs } = range;
-  const byId = new Map<string, UsagePoint[]>();
-  for (const point of measured) {
-    if (point.atMs < fromMs || point.atMs >= toMs) continue;
-    byId.getOrInsert(point.id, []).push(point);
-  }
+  const inRange = measured.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
+  const byId = Map.groupBy(inRange, ({ id }) => id);
   const count = pointCount([...byId.values()], range);
   const stepMs = (toMs - fromMs) / count;
   const lines = [...byId].map(([id, points]) => lineOf(id, points, { fromMs, stepMs, count }));

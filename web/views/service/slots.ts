@@ -42,11 +42,8 @@ export function slotRows(
   tasks: readonly LiveTask[],
   nameOf: (task: LiveTask) => string,
 ): readonly SlotRow[] {
-  const slots = new Map<string, LiveTask[]>();
-  for (const task of tasks.toSorted((a, b) => b.createdMs - a.createdMs)) {
-    const name = nameOf(task);
-    slots.set(name, [...(slots.get(name) ?? []), task]);
-  }
+  const newestFirst = tasks.toSorted((a, b) => b.createdMs - a.createdMs);
+  const slots = Map.groupBy(newestFirst, (task) => nameOf(task));
   // A slot that was scaled away has only ended tasks, and gets no row.
   return [...slots]
     .map(([name, own]) => rowOf(service, name, own))

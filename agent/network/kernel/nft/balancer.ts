@@ -2,6 +2,8 @@
  * Spreads connections over a service's backends: the slots of an nftables map, and the expression
  * that picks a slot.
  */
+
+import { fnv1a } from "../../../../shared/util/fnv.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { type NftSet, nftMap } from "./nft-table.ts";
 
@@ -59,10 +61,7 @@ export const zoneOf = (target: string): number => zoneAt(hash(target));
 
 /** Computes FNV-1a and mixes the result, since FNV's low bits are too alike for similar texts. */
 function hash(text: string): number {
-  let value = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) {
-    value = Math.imul(value ^ text.charCodeAt(at), 0x01000193);
-  }
+  let value = fnv1a(text);
   value = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   value = Math.imul(value ^ (value >>> 13), 0xc2b2ae35);
   return (value ^ (value >>> 16)) >>> 0;

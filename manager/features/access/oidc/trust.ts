@@ -11,7 +11,7 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
-import { readCertificates } from "../../sites/certificates/pem-bundle.ts";
+import { parseRoots } from "../../sites/certificates/pem-bundle.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
 
@@ -28,7 +28,6 @@ export const TRUST: Shape<GivenTrust> & { readonly fields: Fields } = object({
 const DEFAULT_CERTIFICATE_SECONDS = 15 * 60;
 const MAX_CLAIMS = 50;
 const MAX_TEXT = 1_000;
-const MAX_CA_LENGTH = 32 << 10;
 
 /** These claims name a repository by an id, which a new repository of the same name does not get. */
 const ID_CLAIM = /(?:repository|project)[-_]?(?:uu)?id$/i;
@@ -69,7 +68,7 @@ export function parseTrust(given: GivenTrust): AccessTrust {
     claims,
     certificateMs: CertificateSeconds * 1000,
     ...(Audience !== undefined && { audience: Audience }),
-    ...(CA !== undefined && { caPem: parseRoots(CA) }),
+    ...(CA !== undefined && { caPem: parseRoots(CA, "issuer") }),
   };
 }
 
@@ -100,14 +99,6 @@ function pinsOf(claims: readonly string[]): readonly string[] {
     .filter(([name]) => name === "sub" || ID_CLAIM.test(name))
     .filter(([, values]) => !values.some((value) => value.endsWith("*")))
     .map(([name]) => name);
-}
-
-/** Keeps only the certificates, in case the file has a key too. */
-function parseRoots(text: string): string {
-  const roots = readCertificates(text)?.join("") ?? "";
-  if (roots === "") refuse("CA", "expected the issuer's root certificate, in PEM");
-  if (roots.length > MAX_CA_LENGTH) refuse("CA", `expected at most ${MAX_CA_LENGTH} bytes`);
-  return roots;
 }
 
 function valuesByName(claims: readonly string[]): ReadonlyMap<string, readonly string[]> {

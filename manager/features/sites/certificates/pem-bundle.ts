@@ -3,6 +3,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";
 import { splitPem } from "../../../../shared/node/split-pem.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { refuse } from "../../../../shared/util/document.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 
 /** What an edge serves, and what people want to know of it. */
@@ -105,4 +106,17 @@ export function covers({ leaf }: Bundle, host: HostName): boolean {
 export function namesOf({ leaf }: Bundle): string {
   const names = leaf.subjectAltName?.replaceAll("DNS:", "") ?? leaf.subject ?? "";
   return plainLine(names, 200) || "no name";
+}
+
+const MAX_ROOTS_LENGTH = 32 << 10;
+
+/**
+ * Reads a request's field `CA`. Keeps only the certificates, in case the file has a key too.
+ * @param owner like "issuer"
+ */
+export function parseRoots(text: string, owner: string): string {
+  const roots = readCertificates(text)?.join("") ?? "";
+  if (roots === "") refuse("CA", `expected the ${owner}'s root certificate, in PEM`);
+  if (roots.length > MAX_ROOTS_LENGTH) refuse("CA", `expected at most ${MAX_ROOTS_LENGTH} bytes`);
+  return roots;
 }

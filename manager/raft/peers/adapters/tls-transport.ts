@@ -125,10 +125,7 @@ export class TlsTransport implements Transport {
   }
 
   send(messages: readonly Message[]): void {
-    const byPeer = new Map<number, Message[]>();
-    for (const message of messages) {
-      byPeer.getOrInsert(message.to, []).push(message);
-    }
+    const byPeer = Map.groupBy(messages, ({ to }) => to);
     for (const [raftId, list] of byPeer) {
       const link = this.#links.get(raftId);
       if (link === undefined) this.#counters.dropped += list.length;

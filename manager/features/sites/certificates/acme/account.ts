@@ -17,7 +17,7 @@ import {
 import type { ClusterAction } from "../../../../api/action.ts";
 import { timestamp } from "../../../../api/json.ts";
 import type { ReadTx } from "../../../../store/types.ts";
-import { readCertificates } from "../pem-bundle.ts";
+import { parseRoots } from "../pem-bundle.ts";
 import { accountOf, changeCluster } from "../records.ts";
 import { wantedOf } from "../wanted.ts";
 import { isHttpsUrl } from "./replies.ts";
@@ -34,7 +34,6 @@ const SETTINGS = object({
 
 /** It must fit into a `mailto:` URL without escapes. */
 const EMAIL = /^[\w.+'=~-]{1,64}@(?=.{1,253}$)[a-z0-9-]+(?:\.[a-z0-9-]+)+$/i;
-const MAX_CA_LENGTH = 32 << 10;
 
 export const nameAccount: ClusterAction = (document) => {
   const settings = parseSettings(document);
@@ -78,16 +77,7 @@ function parseSettings(document: unknown): AcmeSettings {
   if (BindingKey !== undefined && !/^[\w+/-]{16,1024}={0,2}$/.test(BindingKey)) {
     refuse("BindingKey", "expected the key that the CA has given you, in base64url");
   }
-  return CA === undefined ? settings : { ...settings, CA: parseRoots(CA) };
-}
-
-/** Keeps only the certificates, in case the file has a key too. */
-function parseRoots(text: string): string {
-  const roots = readCertificates(text)?.join("") ?? "";
-  if (roots === "") refuse("CA", "expected the directory's root certificate, in PEM");
-  if (roots.length > MAX_CA_LENGTH)
-    refuse("CA", `expected at most ${MAX_CA_LENGTH} bytes of roots`);
-  return roots;
+  return CA === undefined ? settings : { ...settings, CA: parseRoots(CA, "directory") };
 }
 
 /**
