@@ -10,6 +10,7 @@ const ANSWERS = {
   "/nodes": [node(1)],
   "/info": {},
   "/skep/v1/problems": { problems: [] },
+  "/skep/v1/stacks/shop/rollback": { Findings: [] },
 };
 
 /** Each look at the clock moves it by two seconds. `before` may fail a request. */

@@ -16,6 +16,7 @@ import {
   awaitChange,
   readEvidence,
   readNewestVersion,
+  readRollbackFindings,
   readSiteWarnings,
   readSnapshot,
 } from "./read-driver.ts";
@@ -213,5 +214,6 @@ async function failure(
       return [id, { ...found, advice }] as const;
     }),
   );
-  return new NotUp({ ...ending, newest }, new Map(evidence));
+  const rollback = await readRollbackFindings(context, stack);
+  return new NotUp({ ...ending, newest, rollback }, new Map(evidence));
 }

@@ -9,6 +9,7 @@ import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
+import type { Finding } from "../../shared/util/error-reason.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { taskFacts } from "../api/api-verdict.ts";
@@ -100,6 +101,17 @@ export function readNewestVersion(
 ): Promise<StackVersionReport | undefined> {
   return get(context, stackPath(stack, "history")).then(
     ([newest]) => newest,
+    () => undefined,
+  );
+}
+
+/** Returns undefined if there is no version to go back to, or no answer. */
+export function readRollbackFindings(
+  context: CliContext,
+  stack: string,
+): Promise<readonly Finding[] | undefined> {
+  return get(context, stackPath(stack, "rollback"), { query: { guard: "refuse" } }).then(
+    (plan) => plan.Findings,
     () => undefined,
   );
 }

@@ -59,6 +59,7 @@ function wait(present, removed = [], timeoutMs = 600_000) {
       "/skep/v1/problems": { problems: [] },
       "/skep/v1/why/shop_web": { Waiting: [] },
       "/skep/v1/stacks/shop/history": HISTORY,
+      "/skep/v1/stacks/shop/rollback": { Findings: [] },
     }[path];
   };
   const context = {

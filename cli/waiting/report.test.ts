@@ -48,6 +48,17 @@ To go back:  skep stack rollback shop`,
   );
 });
 
+test("says that a rule will question the way back", () => {
+  const rollback = [
+    { Rule: "earlier-variable", Verdict: "asks", Harm: "KEY gets an earlier value" },
+  ];
+  const ending = { ...play(() => SERVICES, "update"), stack: "shop", rollback };
+  expect(describeOutcome(ending, new Map()).split("\n").slice(-2)).toEqual([
+    "To go back:  skep stack rollback shop",
+    "The command asks first: KEY gets an earlier value. In a script, add `--accept earlier-variable`.",
+  ]);
+});
+
 test("offers no rollback for a first deploy", () => {
   expect(report({}, "create")).not.toContain("rollback");
 });

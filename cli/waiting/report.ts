@@ -1,10 +1,12 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
+import { noteOnAdvice } from "../../shared/domain/api/findings.ts";
 import type { StackResult, StackVersionReport } from "../../shared/domain/api/stack.ts";
 import { startLimitText } from "../../shared/domain/labels/start-timeout.ts";
 import { wasUnhealthy } from "../../shared/domain/task-reasons/reason.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { sh } from "../../shared/util/command-line.ts";
+import type { Finding } from "../../shared/util/error-reason.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
 import { apiReason } from "../api/api-verdict.ts";
 import { isWanted } from "./rollout.ts";
@@ -22,6 +24,8 @@ export interface Ending {
   readonly timeoutMs: number;
   /** The stack's newest version, if a service was replaced or removed. */
   readonly newest?: StackVersionReport | undefined;
+  /** What the rules find in a rollback of the stack. */
+  readonly rollback?: readonly Finding[] | undefined;
 }
 
 /** What a task's node and `skep why` know beyond the task's status. */
@@ -156,7 +160,8 @@ function runningStep({ services }: Snapshot): string | undefined {
   return step?.Spec.Name;
 }
 
-function nextSteps({ stack, result, snapshot }: Ending, culprit: string): readonly string[] {
+function nextSteps(ending: Ending, culprit: string): readonly string[] {
+  const { stack, result, snapshot, rollback = [] } = ending;
   const services = result.Changes.filter(({ Kind }) => Kind === "service");
   const isFirst = result.Version === 1 || services.every(({ Action }) => Action === "create");
   const lines = [`To see more: ${sh`skep why ${culprit}`}`];
@@ -164,7 +169,8 @@ function nextSteps({ stack, result, snapshot }: Ending, culprit: string): readon
   if (step !== undefined)
     lines.push(`If ${step} hangs, end it: add --end-steps to the next deploy or rollback`);
   if (!isFirst && result.Version !== undefined) {
-    return [...lines, `To go back:  ${sh`skep stack rollback ${stack}`}`];
+    const note = plainLine(noteOnAdvice(rollback)).trim();
+    return [...lines, `To go back:  ${sh`skep stack rollback ${stack}`}`, ...(note ? [note] : [])];
   }
   const isNew = services.every(({ Action }) => Action === "create");
   const remove = isNew ? `, or remove the stack: ${sh`skep stack rm ${stack}`}` : ".";

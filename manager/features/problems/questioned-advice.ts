@@ -1,6 +1,6 @@
 /** Turns an advised command into its request, and adds to the advice what the rules say of that. */
 
-import { blocks } from "../../../shared/domain/api/findings.ts";
+import { noteOnAdvice } from "../../../shared/domain/api/findings.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { Finding } from "../../../shared/util/error-reason.ts";
@@ -9,8 +9,6 @@ import type { ReadTx } from "../../store/types.ts";
 import type { Ledger } from "./ledger.ts";
 
 export type AdvisedRequest = ClusterActionRequest | ServiceActionRequest;
-
-const MAX_HARMS = 2;
 
 /** Returns undefined unless the command is a stack's rollback, an abort, a restart or a start. */
 export function requestOf(tx: ReadTx, command: string): AdvisedRequest | undefined {
@@ -32,7 +30,7 @@ export function withQuestions(
   const open = ledger.open.map(({ problem, ...entry }) => {
     const noted = <Step extends NextStep>(step: Step): Step => {
       // Skep has tried the command as an admin, so a harm may name another team's service.
-      const note = noteOn(findingsOf(step.command ?? "").filter(blocks), !problem.owner);
+      const note = noteOnAdvice(findingsOf(step.command ?? ""), !problem.owner);
       // A problem from the last leader has its note already.
       return step.text.endsWith(note) ? step : { ...step, text: step.text + note };
     };
@@ -40,14 +38,4 @@ export function withQuestions(
     return { ...entry, problem: { ...problem, next: { ...noted(problem.next), alternatives } } };
   });
   return { ...ledger, open };
-}
-
-function noteOn(found: readonly Finding[], showsHarms: boolean): string {
-  if (found.length === 0) return "";
-  const harms = found.slice(0, MAX_HARMS).map(({ Harm }) => Harm);
-  if (found.length > MAX_HARMS) harms.push(`and ${found.length - MAX_HARMS} more`);
-  const why = showsHarms ? `: ${harms.join("; ")}` : "";
-  if (found.some(({ Verdict }) => Verdict === "refuses")) return ` Skep refuses that now${why}.`;
-  const flags = new Set(found.map(({ Rule }) => `--accept ${Rule}`));
-  return ` The command asks first${why}. In a script, add \`${[...flags].join(" ")}\`.`;
 }

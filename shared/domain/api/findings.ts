@@ -48,3 +48,17 @@ export function questionError(
   const reason = { kind: "guarded", doubts, findings } as const;
   return new ClusterError(code, lines.join("\n  "), { reason });
 }
+
+const MAX_HARMS = 2;
+
+/** The sentences that follow an advised command with these findings. They start with a space. */
+export function noteOnAdvice(findings: readonly Finding[], showsHarms = true): string {
+  const found = findings.filter(blocks);
+  if (found.length === 0) return "";
+  const harms = found.slice(0, MAX_HARMS).map(({ Harm }) => Harm);
+  if (found.length > MAX_HARMS) harms.push(`and ${found.length - MAX_HARMS} more`);
+  const why = showsHarms ? `: ${harms.join("; ")}` : "";
+  if (found.some(({ Verdict }) => Verdict === "refuses")) return ` Skep refuses that now${why}.`;
+  const flags = new Set(found.map(({ Rule }) => `--accept ${Rule}`));
+  return ` The command asks first${why}. In a script, add \`${[...flags].join(" ")}\`.`;
+}
