@@ -6,7 +6,6 @@ interface ActionButtonProps {
   readonly label: string;
   /** Tells the buttons of a table's rows apart: "Run now: backup". */
   readonly subject?: string;
-  readonly isPrimary?: boolean;
   /** Hides the button, and leaves its dialog open. */
   readonly isHidden?: boolean;
   readonly children: (close: () => void) => ComponentChildren;
@@ -15,7 +14,6 @@ interface ActionButtonProps {
 export function ActionButton({
   label,
   subject,
-  isPrimary,
   isHidden,
   children,
 }: ActionButtonProps): JSX.Element {
@@ -26,7 +24,6 @@ export function ActionButton({
       {!isHidden && (
         <button
           type="button"
-          class={isPrimary ? "primary" : undefined}
           aria-label={name}
           aria-haspopup="dialog"
           onClick={() => setOpen(true)}
