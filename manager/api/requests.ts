@@ -99,20 +99,17 @@ export function checkCreate(
 export function checkUpdate(
   request: DecodedRequest<skep.v1.UpdateRequest.$Properties>,
 ): UpdateRequest & Signed {
-  const { kind, id, versionIndex, specJson, registryAuthFrom, rollback, caller } = request;
-  const checked = updateRequest({
+  const { kind, id, registryAuthFrom, rollback } = request;
+  return {
     ...request,
     kind: oneOf("kind", kind, UPDATED),
     id: id || refuse("id", "expected a value"),
-    versionIndex,
-    specJson,
     registryAuthFrom: oneOf("registry_auth_from", registryAuthFrom || "spec", [
       "spec",
       "previous-spec",
     ]),
     rollback: rollback && oneOf("rollback", rollback, ["previous"]),
-  });
-  return { ...checked, caller };
+  };
 }
 
 export function checkRemove(

@@ -36,8 +36,10 @@ export function serveControl(
         throw new ClusterError("ABORTED", "this manager does not lead the swarm: please try again");
       }
       const signal = withTimeout(context.signal, REQUEST_TIMEOUT_MS);
+      // A field that has its default is only on the message's prototype, and a copy would lose it.
+      const whole: DecodedRequest<Request> = { ...Object.getPrototypeOf(request), ...request };
       try {
-        return await answer(request as DecodedRequest<Request>, signal, context);
+        return await answer(whole, signal, context);
       } catch (error) {
         if (!(error instanceof ClusterError && error.reason?.findings)) throw error;
         const { code, message, reason } = error;
