@@ -18,7 +18,8 @@ interface Asked {
 
 /**
  * A run goes on past an open question as if the node were silent, and so meets all others. Its
- * result and its error are then discarded. After the deadline they count, unless it would store something.
+ * result and its error are then discarded. After the deadline they count, unless it would store
+ * something.
  * @param write must call `requireAnswers` as the last step of its transaction
  */
 export async function withAnswers<R>(

@@ -23,6 +23,7 @@ import { type NodeId, newId, type SecretId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { HandTopics } from "./hand-topics.ts";
 import { ModelDisk } from "./model-disk.ts";
+import { newReview } from "./review.ts";
 import { VolumeCluster } from "./volume-cluster.ts";
 
 interface ModelAgent {
@@ -168,7 +169,9 @@ export class MoveCluster extends VolumeCluster {
     const tables = [VOLUME_MOVES, VOLUME_COPIES].map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction(tables, { action, argumentsJson: jsonBytes(document) });
     const context = { ...this.#context(), subject, views: this.leaderViews, features: FEATURES };
-    const { answer } = await this.store.update((tx) => act(tx, context.now, context));
+    const { answer } = await this.store.update((tx) =>
+      act(tx, context.now, { ...context, review: newReview(context) }),
+    );
     return JSON.parse(JSON.stringify(answer));
   }
 

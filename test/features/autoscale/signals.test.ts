@@ -114,7 +114,7 @@ describe("CPU", () => {
     const cluster = await ScaleCluster.start(scaled("3..20", CPU));
     await cluster.run(10);
     const others = cluster.running("web").filter(({ nodeId }) => nodeId !== "a");
-    cluster.forgedTasks = Object.fromEntries(others.map(({ id }) => [id, [99, 0]]));
+    cluster.forgedTasks = Object.fromEntries(others.map(({ id }) => [id, [99, 0, 0]]));
     await cluster.run(20);
     expect(cluster.counts).toEqual([3]);
   });

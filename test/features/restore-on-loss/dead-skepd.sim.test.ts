@@ -108,7 +108,7 @@ describe("no second writer starts", () => {
     expect([exitCode, text]).toEqual([1, expect.stringContaining("host-b still answers")]);
     await cluster.run(20);
     expect(runners(SERVICE)).toEqual(["b"]);
-    await skep(`${line} ${/add (--\w+)/.exec(text)[1]}`);
+    await skep(`${line} ${/--accept [\w-]+|--force/.exec(text)[0]}`);
   });
 });
 

@@ -6,6 +6,7 @@ import { useCopies } from "../../../manager/features/volume-copies/use.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { PathNotes } from "../../../shared/domain/volumes/folders.ts";
+import { newReview } from "../../lib/review.ts";
 import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
 
@@ -129,7 +130,10 @@ describe("skep volume use with a folder", () => {
     ...more: string[]
   ) =>
     store.update((tx) =>
-      useCopies({ Names: [path, ...more], Node })(tx, clock.now(), { views: new DutyViews() }),
+      useCopies({ Names: [path, ...more], Node })(tx, clock.now(), {
+        views: new DutyViews(),
+        review: newReview(),
+      }),
     );
 
   /** The home is down, and the node `new` has its name. */
