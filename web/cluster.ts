@@ -13,6 +13,7 @@ import type {
   Usage,
   UsageTotals,
 } from "../shared/features/live/protocol.ts";
+import { cached } from "../shared/util/cached.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import type { ChangedIds } from "./live-state.ts";
 import { LiveTable } from "./live-table.ts";
@@ -117,9 +118,7 @@ export function showUsage(measured: UsageTotals): void {
 }
 
 function usageSignal(kind: Measured, id: string): Signal<Usage | undefined> {
-  const shown = usage[kind].get(id) ?? signal(undefined);
-  usage[kind].set(id, shown);
-  return shown;
+  return cached(usage[kind], id, () => signal(undefined));
 }
 
 function chosen<T>(

@@ -1,5 +1,6 @@
 /** Holds a table of the cluster as signals, so that a change redraws only the object's readers. */
 import { batch, computed, type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import { cached } from "../shared/util/cached.ts";
 
 type Identified = { readonly id: string };
 
@@ -105,9 +106,7 @@ export class LiveTable<T extends Identified> {
   #group(key: keyof T, value: unknown): Group {
     const groups = this.#groups.get(key);
     if (groups === undefined) throw new Error(`the table has no index by ${String(key)}`);
-    const group = groups.get(value) ?? new Group();
-    groups.set(value, group);
-    return group;
+    return cached(groups, value, () => new Group());
   }
 }
 

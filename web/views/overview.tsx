@@ -21,9 +21,10 @@ import { NoCluster } from "./no-cluster.tsx";
 import { NodesCard } from "./overview/nodes-card.tsx";
 import { DeploysCard, SolvedCard } from "./overview/recent-cards.tsx";
 import { StacksCard } from "./overview/stacks-card.tsx";
-import { isTrouble, type Summary, summaryOf } from "./overview/summary.ts";
+import { type Summary, summaryOf } from "./overview/summary.ts";
 import { UnwellCard } from "./overview/unwell-card.tsx";
 import { useWeek } from "./overview/week-client.ts";
+import { isTrouble } from "./trouble-first.ts";
 
 const FAILOVER_EVERY_MS = 30_000;
 

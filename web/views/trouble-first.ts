@@ -1,10 +1,11 @@
 /** Puts the rows of a list that are in trouble first, and counts them. */
 import type { Tone } from "../service-state.ts";
-import { isTrouble } from "./overview/summary.ts";
 
 interface Toned {
   readonly tone: Tone;
 }
+
+export const isTrouble = ({ tone }: Toned): boolean => tone === "critical" || tone === "warning";
 
 /** Other tones leave the order alone, so that no row moves while it is merely busy. */
 export function byTrouble(a: Toned, b: Toned): number {

@@ -1,8 +1,9 @@
 /** Reads the logs of a service or task: the last lines, what follows, and older ones on demand. */
-import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import { type Signal, signal } from "@preact/signals";
 import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { LOG_SEARCH_PATH, type PlacedTask } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { FoundLines } from "./log-found.ts";
 import { type Filter, LogLines, MOST_LINES, newestOf, type Page, wholePage } from "./log-lines.ts";
@@ -37,10 +38,12 @@ export class LogClient {
   readonly tasks: Map<string, PlacedTask> = new Map();
   /** What the nodes have dropped of these logs. */
   readonly dropped: Signal<readonly string[]> = signal([]);
-  readonly #state = signal<LogReadState>({ kind: "loading" });
-  readonly #warnings = signal<readonly string[]>([]);
-  readonly #isComplete = signal(false);
-  readonly #isPaging = signal(false);
+  readonly state: Signal<LogReadState> = signal({ kind: "loading" });
+  /** The managers' warnings about lines that they could not get, and errors of `readOlder`. */
+  readonly warnings: Signal<readonly string[]> = signal([]);
+  /** True once the log has been read back to its first line. */
+  readonly isComplete: Signal<boolean> = signal(false);
+  readonly isPaging: Signal<boolean> = signal(false);
   readonly #closed = new AbortController();
   readonly #tail: number;
   readonly until: Instant | undefined;
@@ -61,26 +64,8 @@ export class LogClient {
     this.until = until;
   }
 
-  get state(): ReadonlySignal<LogReadState> {
-    return this.#state;
-  }
-
-  /** The managers' warnings about lines that they could not get, and errors of `readOlder`. */
-  get warnings(): ReadonlySignal<readonly string[]> {
-    return this.#warnings;
-  }
-
-  /** True once the log has been read back to its first line. */
-  get isComplete(): ReadonlySignal<boolean> {
-    return this.#isComplete;
-  }
-
   get isClosed(): boolean {
     return this.#closed.signal.aborted;
-  }
-
-  get isPaging(): ReadonlySignal<boolean> {
-    return this.#isPaging;
   }
 
   /**
@@ -88,26 +73,27 @@ export class LogClient {
    */
   async read(sources: readonly LogPath[]): Promise<void> {
     const added = sources.filter((source) => !this.#sources.includes(source));
-    const isFirst = this.#state.peek().kind === "loading";
+    const isFirst = this.state.peek().kind === "loading";
     this.#sources = [...this.#sources, ...added];
     try {
       if (isFirst) await this.#readPage(this.until, () => true);
     } catch (error) {
       const isUnknown = error instanceof ApiError && error.status === NOT_FOUND;
-      if (!this.isClosed) this.#state.value = { kind: "refused", ...reasonOf(error), isUnknown };
+      if (!this.isClosed)
+        this.state.value = { kind: "refused", reason: messageOf(error), isUnknown };
       return;
     }
-    if (isFirst) this.#state.value = { kind: "open" };
+    if (isFirst) this.state.value = { kind: "open" };
     if (this.until === undefined) for (const source of added) this.#follow(source);
   }
 
   async readOlder(): Promise<void> {
     const [oldest] = this.lines.all;
-    if (oldest === undefined || this.#isPaging.value || this.#isComplete.value) return;
+    if (oldest === undefined || this.isPaging.value || this.isComplete.value) return;
     try {
       await this.#readPage(oldest.atMs, ({ atMs }) => atMs < oldest.atMs);
     } catch (error) {
-      if (!this.#closed.signal.aborted) this.#warn([reasonOf(error).reason]);
+      if (!this.#closed.signal.aborted) this.#warn([messageOf(error)]);
     }
   }
 
@@ -118,16 +104,16 @@ export class LogClient {
 
   /** @param endMs the page ends with this whole millisecond */
   async #readPage(endMs: Instant | undefined, isNew: Filter): Promise<void> {
-    this.#isPaging.value = true;
+    this.isPaging.value = true;
     const until = endMs === undefined ? "" : `&until=${Math.floor(endMs) / 1000}`;
     try {
       const { lines, isFirst } = await (this.search === undefined
         ? this.#listedPage(until)
         : this.#wholeTimes(this.search, until, isNew));
-      this.#isComplete.value = isFirst;
+      this.isComplete.value = isFirst;
       this.#add(lines.filter(isNew));
     } finally {
-      this.#isPaging.value = false;
+      this.isPaging.value = false;
     }
   }
 
@@ -181,7 +167,7 @@ export class LogClient {
       parser = new LogParser();
       newest = newestOf(this.lines.all);
       // Older lines come with their page.
-      pagedMs = this.#isComplete.peek() ? 0 : (this.lines.all[0]?.atMs ?? 0);
+      pagedMs = this.isComplete.peek() ? 0 : (this.lines.all[0]?.atMs ?? 0);
       const last = Math.max(this.#searchedMs, ...newest.values());
       const since = last === 0 ? "" : `&since=${Math.floor(Math.max(0, last - LAG_MS)) / 1000}`;
       return `${source}/logs?${QUERY}&follow=1${since}` as const;
@@ -191,10 +177,10 @@ export class LogClient {
       this.#warn(warnings);
       // A new connection repeats lines that the page already has, so those are dropped.
       this.#addSoon(lines.filter(({ atMs, task }) => atMs > (newest.get(task) ?? pagedMs)));
-      if (this.#state.peek().kind !== "open") this.#state.value = { kind: "open" };
+      if (this.state.peek().kind !== "open") this.state.value = { kind: "open" };
     };
     const lost = (reason: string, refused: boolean): void => {
-      this.#state.value = { kind: refused ? "refused" : "lost", reason };
+      this.state.value = { kind: refused ? "refused" : "lost", reason };
     };
     openStream(path, { chunk, lost }, this.#closed.signal);
   }
@@ -220,12 +206,8 @@ export class LogClient {
 
   #warn(warnings: readonly string[]): void {
     if (warnings.length === 0) return;
-    this.#warnings.value = [...new Set([...this.#warnings.peek(), ...warnings])];
+    this.warnings.value = [...new Set([...this.warnings.peek(), ...warnings])];
   }
-}
-
-function reasonOf(error: unknown): { readonly reason: string } {
-  return { reason: error instanceof Error ? error.message : String(error) };
 }
 
 const ENDED = 1000;

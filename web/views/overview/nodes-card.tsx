@@ -9,7 +9,8 @@ import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
 import { Meter } from "../../parts/meter.tsx";
 import { TONES } from "../../service-state.ts";
-import { isTrouble, type NodeRow } from "./summary.ts";
+import { isTrouble } from "../trouble-first.ts";
+import type { NodeRow } from "./summary.ts";
 
 const MOST_LISTED = 6;
 const MOST_BELOW_CELLS = 3;

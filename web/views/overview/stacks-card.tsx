@@ -9,7 +9,8 @@ import { Icon } from "../../parts/icon.tsx";
 import { type ServiceRow, stateText } from "../../service-state.ts";
 import { portLink } from "../service/port-link.ts";
 import { placesOf, SiteLink } from "../sites/site-link.tsx";
-import { isTrouble, type StackRow } from "./summary.ts";
+import { isTrouble } from "../trouble-first.ts";
+import type { StackRow } from "./summary.ts";
 
 const MOST_STACKS = 5;
 const MOST_SERVICES = 12;

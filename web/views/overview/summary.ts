@@ -7,6 +7,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { type NodeState, nodeState } from "../../node-state.ts";
 import { type ServiceRow, type Tone, worstTone } from "../../service-state.ts";
 import { markOf } from "../../task-marks.ts";
+import { byTrouble, isTrouble } from "../trouble-first.ts";
 
 export interface StackRow {
   /** "" for the services that belong to no stack. */
@@ -37,19 +38,8 @@ export interface ClusterView {
   readonly problems: readonly Problem[];
 }
 
-/** Only trouble changes the order, so that rows stay in their place during a deploy. */
-const RANKS: Readonly<Record<Tone, number>> = {
-  critical: 0,
-  warning: 1,
-  busy: 2,
-  good: 2,
-  idle: 2,
-};
-
-export const isTrouble = ({ tone }: { readonly tone: Tone }): boolean => RANKS[tone] < RANKS.good;
-
 function worstFirst<T extends { readonly tone: Tone }>(rows: T[], nameOf: (row: T) => string): T[] {
-  return rows.sort((a, b) => RANKS[a.tone] - RANKS[b.tone] || compareNames(nameOf(a), nameOf(b)));
+  return rows.sort((a, b) => byTrouble(a, b) || compareNames(nameOf(a), nameOf(b)));
 }
 
 export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Summary {
@@ -68,7 +58,7 @@ export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Su
     services: rows,
     // The services without a stack come last.
     stacks: worstFirst(stacks, ({ name }) => name).sort(
-      (a, b) => RANKS[a.tone] - RANKS[b.tone] || Number(a.name === "") - Number(b.name === ""),
+      (a, b) => byTrouble(a, b) || Number(a.name === "") - Number(b.name === ""),
     ),
     nodes: worstFirst(nodeRows, ({ node }) => node.name),
   };

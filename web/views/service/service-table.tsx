@@ -11,7 +11,8 @@ import { Table } from "../../parts/table.tsx";
 import { serviceRows } from "../../problems.ts";
 import { type ServiceRow, stateText } from "../../service-state.ts";
 import { Ago, None, ServiceLink, useFirst } from "../lists.tsx";
-import { isTrouble, type Summary, summaryOf } from "../overview/summary.ts";
+import { type Summary, summaryOf } from "../overview/summary.ts";
+import { isTrouble } from "../trouble-first.ts";
 import { Addresses } from "./addresses.tsx";
 import { capitalized, shortImage } from "./change-words.ts";
 

@@ -9,17 +9,19 @@ import type {
   Usage,
 } from "../../../shared/features/live/protocol.ts";
 
-const COLUMNS = [
-  "name",
-  "tasks",
-  "cpu",
-  "cpu-reserved",
-  "cpu-limit",
-  "memory",
-  "memory-reserved",
-  "memory-limit",
-] as const;
-export type Column = (typeof COLUMNS)[number];
+export type Column = "name" | "tasks" | `${"cpu" | "memory"}${"" | "-reserved" | "-limit"}`;
+
+/** The value by which each column sorts. */
+const COLUMNS: Readonly<Record<Column, (row: UsageRow) => number | string | undefined>> = {
+  name: (row) => row.name,
+  tasks: (row) => row.tasks,
+  cpu: (row) => row.cpu.used,
+  "cpu-reserved": (row) => row.cpu.reserved,
+  "cpu-limit": (row) => row.cpu.limit,
+  memory: (row) => row.memory.used,
+  "memory-reserved": (row) => row.memory.reserved,
+  "memory-limit": (row) => row.memory.limit,
+};
 
 export interface Amounts {
   /** The amount in use, or undefined if it was not measured. */
@@ -91,14 +93,8 @@ function activeBy(
   key: "node" | "service",
   tasks: readonly LiveTask[],
 ): ReadonlyMap<string, readonly LiveTask[]> {
-  const groups = new Map<string, LiveTask[]>();
-  for (const task of tasks) {
-    if (isTerminal(task.state) || task.node === "") continue;
-    const group = groups.get(task[key]);
-    if (group === undefined) groups.set(task[key], [task]);
-    else group.push(task);
-  }
-  return groups;
+  const active = tasks.filter(({ state, node }) => !isTerminal(state) && node !== "");
+  return Map.groupBy(active, (task) => task[key]);
 }
 
 /** @param owners the service of each task */
@@ -158,8 +154,8 @@ export interface Order {
 /** Parses a sort order: `cpu` is ascending, and `-cpu` is descending. */
 export function parseOrder(text: string | undefined): Order {
   const isDescending = text?.startsWith("-") ?? true;
-  const name = text?.replace(/^-/, "");
-  return { column: COLUMNS.find((column) => column === name) ?? "cpu", isDescending };
+  const name = text?.replace(/^-/, "") ?? "";
+  return { column: Object.hasOwn(COLUMNS, name) ? (name as Column) : "cpu", isDescending };
 }
 
 export function sortRows(
@@ -168,32 +164,11 @@ export function sortRows(
 ): readonly UsageRow[] {
   const direction = isDescending ? -1 : 1;
   return rows.toSorted((a, b) => {
-    const [x, y] = [valueIn(a, column), valueIn(b, column)];
+    const [x, y] = [COLUMNS[column](a), COLUMNS[column](b)];
     if (x === y) return a.name < b.name ? -1 : 1;
     // Unknown values come last in both directions.
     if (x === undefined) return 1;
     if (y === undefined) return -1;
     return x < y ? -direction : direction;
   });
-}
-
-function valueIn(row: UsageRow, column: Column): number | string | undefined {
-  switch (column) {
-    case "name":
-      return row.name;
-    case "tasks":
-      return row.tasks;
-    case "cpu":
-      return row.cpu.used;
-    case "cpu-reserved":
-      return row.cpu.reserved;
-    case "cpu-limit":
-      return row.cpu.limit;
-    case "memory":
-      return row.memory.used;
-    case "memory-reserved":
-      return row.memory.reserved;
-    case "memory-limit":
-      return row.memory.limit;
-  }
 }
