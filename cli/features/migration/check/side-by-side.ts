@@ -7,6 +7,7 @@ import {
   flagsOf,
 } from "../../../../shared/domain/network/beside-swarm.ts";
 import { CONTROL_PORT, RAFT_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
+import { joinHostPort } from "../../../../shared/util/host-port.ts";
 import { poolsOf } from "../swarm/network-spec.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
 
@@ -55,7 +56,7 @@ export function sideBySide(swarm: SwarmSnapshot, hostSubnets: readonly string[])
       flagsOf(overlaps, "cluster"),
       cluster.Spec.EncryptionConfig?.AutoLockManagers && "--autolock",
     ),
-    join: words("skep join --token TOKEN", listen, `${inBrackets(own)}:${control}`),
+    join: words("skep join --token TOKEN", listen, joinHostPort(own, control)),
     ports: [
       { port: `${control}/tcp`, between: "from all nodes to the managers" },
       { port: `${raft}/tcp`, between: "between the managers" },
@@ -74,8 +75,4 @@ export function sideBySide(swarm: SwarmSnapshot, hostSubnets: readonly string[])
 /** A manager's `Status.Addr` may be 0.0.0.0 or a loopback address. */
 export function addressOf({ ManagerStatus, Status }: ApiNode): string {
   return ManagerStatus?.Addr.replace(/:\d+$/, "").replace(/[[\]]/g, "") ?? Status.Addr ?? "";
-}
-
-function inBrackets(address: string): string {
-  return address.includes(":") ? `[${address}]` : address;
 }

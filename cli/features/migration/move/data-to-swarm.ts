@@ -1,7 +1,8 @@
 /** Finds the node that has each slot's newest data, so that the Swarm starts the slot there. */
 
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
-import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
+import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
+import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import {
   isUnnamed,
@@ -195,21 +196,12 @@ export function whyClosed(
   const data = `the data of ${name}.${slot} are on ${own?.hostname ?? "a node that was removed"}`;
   const remedy = "Change that, or bring the data to another node with `skep volume move`";
   if (node === undefined) return `${data}, which is not in the Swarm. ${remedy}`;
-  const { ID, Spec, Status, Description } = node;
   if (!isOpen(node)) {
-    const fact = `${data}, whose availability in the Swarm is ${Spec.Availability}`;
+    const fact = `${data}, whose availability in the Swarm is ${node.Spec.Availability}`;
     return `${fact}. ${remedy}`;
   }
-  const description = {
-    hostname: Description?.Hostname,
-    os: Description?.Platform?.OS,
-    architecture: Description?.Platform?.Architecture,
-    engineLabels: Description?.Engine?.Labels,
-  };
-  const status = { addr: Status.Addr ?? "" };
-  const seen = { id: ID, spec: Spec, role: Spec.Role, status, description } as ConstrainedNode;
   const constraints = settled(swarm.spec).TaskTemplate?.Placement?.Constraints ?? [];
-  const unmet = constraints.find((one) => !nodeMeets([one], seen));
+  const unmet = constraints.find((one) => !nodeMeets([one], nodeFrom(node)));
   return unmet && `${data}, which does not meet the Swarm's constraint ${unmet}. ${remedy}`;
 }
 

@@ -4,6 +4,7 @@ import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import { migrateMoveDigest } from "../../../../shared/domain/migration/move-digest.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { differences } from "../../../../shared/domain/specs/same-spec.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { Shape } from "../../../../shared/util/document.ts";
 import { shareDataOrRoutes } from "../swarm/groups.ts";
@@ -57,10 +58,6 @@ function fieldsOf(a: object, b: object, shape: Shape): readonly string[] {
     const inner = isNested ? shape.fields[name] : undefined;
     return inner ? fieldsOf(Reflect.get(a, name), Reflect.get(b, name), inner) : [name];
   });
-}
-
-export function imageOf({ TaskTemplate }: ServiceSpec): string {
-  return TaskTemplate?.ContainerSpec?.Image ?? "";
 }
 
 export function withImageOf(spec: ServiceSpec, other: ServiceSpec): ServiceSpec {

@@ -1,10 +1,11 @@
 /** Says why a group must not begin to move, or to go back. */
 
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
-import { imageOf, lossesOfBack, pinOf, specDifferences } from "./differences.ts";
+import { lossesOfBack, pinOf, specDifferences } from "./differences.ts";
 import {
   containersWith,
   type Facts,

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { open, readFile, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { syncDirectory } from "../../../../shared/node/atomic-file.ts";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
@@ -35,8 +36,7 @@ export async function saveSwarm(
   } finally {
     await rm(partial, { force: true });
   }
-  const folder = await open(dirname(file));
-  await folder.sync().finally(() => folder.close());
+  await syncDirectory(dirname(file));
 }
 
 async function archive(

@@ -49,13 +49,13 @@ export function staged(
   members: readonly Member[],
   change: (member: Member) => Migration,
   text?: string,
-  homes?: (member: Member) => Pick<StageChange, "Seen" | "Found">,
+  more?: (member: Member) => Pick<StageChange, "Seen" | "Found" | "HasEnded">,
 ): Step | undefined {
   const changes = members.map((member) => ({
     ID: member.skep.id,
     Version: member.skep.version,
     Migration: change(member),
-    ...homes?.(member),
+    ...more?.(member),
   }));
   return writing(changes.length === 0 ? [] : [{ kind: "stages", changes }], text);
 }

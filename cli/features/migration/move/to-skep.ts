@@ -211,15 +211,10 @@ function stop(facts: Facts, members: readonly Member[]): Step | undefined {
 
 /** The Swarm's spec stays as it is, because each update of a job runs the job again. */
 function releaseIdle({ members }: Facts): Step | undefined {
-  const changes = members
-    .filter(({ migration }) => migration.stage === "held")
-    .map((member) => ({
-      ID: member.skep.id,
-      Version: member.skep.version,
-      Migration: toStage("serving")(member),
-      HasEnded: isJob(member) || replicasOf(member.swarm.spec) > 0 || hasCompleted(member),
-    }));
-  return writing(changes.length === 0 ? [] : [{ kind: "stages", changes }]);
+  const held = members.filter(({ migration }) => migration.stage === "held");
+  return staged(held, toStage("serving"), undefined, (member) => ({
+    HasEnded: isJob(member) || replicasOf(member.swarm.spec) > 0 || hasCompleted(member),
+  }));
 }
 
 function hasCompleted({ swarm }: Member): boolean {

@@ -102,11 +102,7 @@ async function announce(
 }
 
 function refused({ name }: Group, reason: string): CliError {
-  return new CliError(EXIT.failed, `${name} stays where it is: ${oneLine(reason)}`);
-}
-
-function oneLine(sentence: string): string {
-  return plainLine(sentence);
+  return new CliError(EXIT.failed, `${name} stays where it is: ${plainLine(reason)}`);
 }
 
 async function take(
@@ -117,7 +113,7 @@ async function take(
   const stuck = (reason: string): CliError =>
     new CliError(
       EXIT.notConverged,
-      `${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n` +
+      `${group.name} is not back in the Swarm yet: ${plainLine(reason)}\n` +
         "Fix that, and go on with `skep migrate back` or `skep migrate move`.",
     );
   if (to === "swarm") {
@@ -131,7 +127,7 @@ async function take(
   if (outcome.kind === "refused") throw refused(group, outcome.reason);
   if (outcome.kind === "stuck") throw stuck(outcome.after);
   if (outcome.kind === "moved") return;
-  const reason = oneLine(outcome.reason);
+  const reason = plainLine(outcome.reason);
   const message = `${group.name} did not move, and runs in the Swarm: ${reason}`;
   throw new CliError(EXIT.failed, message);
 }
@@ -154,11 +150,10 @@ function portsFor(
     logOf: (container) => logOf(clusters, container),
     sleep: (ms) => pause(ms),
     now: () => performance.now(),
-    say: (sentence, phase = sentence) => {
-      const text = sentence;
+    say: (text, phase = text) => {
       const at = performance.now();
       if (text === last.text || (phase === last.phase && at - last.at < LINE_MS)) return;
-      context.note(`  ${oneLine(sentence)}\n`);
+      context.note(`  ${plainLine(text)}\n`);
       last = { text, phase, at };
     },
   };

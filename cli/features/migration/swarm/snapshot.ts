@@ -16,6 +16,7 @@ import type {
   Mount,
   ServiceSpec,
 } from "../../../../shared/domain/spec.ts";
+import { isTerminal, type TaskState } from "../../../../shared/domain/task-state.ts";
 import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { withoutKeptVolumes } from "../move/kept-volumes.ts";
 
@@ -87,11 +88,9 @@ export function isEngineSocket(path: string): boolean {
   return path === "/var/run/docker.sock" || path === "/run/docker.sock";
 }
 
-const ENDED = ["complete", "shutdown", "failed", "rejected", "remove", "orphaned"];
-
 /** True if the task has a container that may run, or will get one. */
 export function isLive({ Status }: ApiTask): boolean {
-  return !ENDED.includes(Status.State);
+  return !isTerminal(Status.State as TaskState);
 }
 
 export function liveTasksOf(

@@ -7,7 +7,6 @@ import type {
   ApiNetwork,
   ApiNode,
   ApiService,
-  ApiSwarm,
   ApiTask,
   ApiVolume,
 } from "../../../../shared/domain/api/api-types.ts";
@@ -68,8 +67,10 @@ export async function readSwarm(
     const facts = await readImage(service, liveTasksOf({ tasks }, service), engine, engines);
     if (facts !== undefined) images[service.ID] = facts;
   }
+  // A snapshot may be printed or saved, so it holds no join token.
+  const { JoinTokens: _tokens, ...withoutTokens } = cluster;
   return {
-    cluster: withoutTokens(cluster),
+    cluster: withoutTokens,
     manager,
     nodes: sorted(nodes, hostnameOf),
     services,
@@ -169,12 +170,6 @@ function withoutNulls<Answer>(answer: Answer): Answer {
 
 export function named(service: ApiService): SwarmService {
   return { ...service, Spec: { ...service.Spec, Name: service.Spec.Name ?? "" } };
-}
-
-/** A snapshot may be printed or saved, so it holds no join token. */
-function withoutTokens(cluster: ApiSwarm): SwarmSnapshot["cluster"] {
-  const { JoinTokens: _tokens, ...rest } = cluster;
-  return rest;
 }
 
 function sorted<One>(list: readonly One[], nameOf: (one: One) => string): One[] {
