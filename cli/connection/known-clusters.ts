@@ -66,3 +66,11 @@ export function knownLogins(env: NodeJS.ProcessEnv): ReadonlyMap<string, string>
 export function knownDefault(env: NodeJS.ProcessEnv): string | undefined {
   return readIfWhole(env).default;
 }
+
+/** @param logins by node id */
+export function rememberMachines(logins: Iterable<readonly [string, string]>): Promise<void> {
+  return updateKnownClusters(process.env, (known) => ({
+    ...known,
+    machines: { ...known.machines, ...Object.fromEntries(logins) },
+  }));
+}

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { grantOption, rootWarning } from "../../../shared/features/access/grants.ts";
 import type { HandOverReport, HandOverRequest } from "../../../shared/features/access/hand-over.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { type CliContext, say } from "../../context/context.ts";
+import { type CliContext, gather, say } from "../../context/context.ts";
 
 export function registerHandOver(access: Command, context: CliContext): void {
   access
@@ -13,7 +13,7 @@ export function registerHandOver(access: Command, context: CliContext): void {
     .option(
       "--volume <name>",
       "Give it this volume too, even one that only a node's engine has",
-      (name: string, names: readonly string[] = []) => [...names, name],
+      gather,
     )
     .action(async (stack: string, { volume = [] }: { readonly volume?: readonly string[] }) => {
       const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/hand-over` as const;

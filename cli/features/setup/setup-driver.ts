@@ -3,7 +3,7 @@
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { plainText } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
-import { updateKnownClusters } from "../../connection/known-clusters.ts";
+import { rememberMachines } from "../../connection/known-clusters.ts";
 import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { applyPlan, type Job, type Work } from "./apply-driver.ts";
@@ -66,7 +66,7 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
     recover,
     onNode: async (login, { id }) => {
       await local?.onNode(login);
-      await rememberLogin(id, login);
+      await rememberMachines([[id, login]]);
     },
   });
   // A recovery says itself what to do with the lost nodes.
@@ -107,13 +107,6 @@ export async function planMachines(
     else context.note(line);
   }
   return { plan, jobs: jobsOf(plan, survey, packages), refusals };
-}
-
-export function rememberLogin(nodeId: string, login: string): Promise<void> {
-  return updateKnownClusters(process.env, (known) => ({
-    ...known,
-    machines: { ...known.machines, [nodeId]: login },
-  }));
 }
 
 function unusable(refusals: ReadonlyMap<string, string>): CliError {

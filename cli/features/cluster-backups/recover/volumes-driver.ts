@@ -154,17 +154,13 @@ async function follow(
   const show = progressPrinter(context);
   const hint = "the restore goes on; run the same command again";
   const { signal } = context;
-  try {
-    const last = await pollPatiently(context, hint, {
-      ask: () => context.api().call(`${MOVES_PATH}/${id}`, { signal }),
-      until: (move) => move.Error !== undefined || ["starting", "keeping"].includes(move.Step),
-      meanwhile: (move) => {
-        const amount = `${formatBytes(move.BytesDone)} of ${formatBytes(move.Bytes || (Snapshot?.Bytes ?? 0))}`;
-        show("restore", `Restoring ${titleOf(Name)}: ${move.Waits ?? amount}`);
-      },
-    });
-    return last.Error;
-  } finally {
-    show("", "");
-  }
+  const last = await pollPatiently(context, hint, {
+    ask: () => context.api().call(`${MOVES_PATH}/${id}`, { signal }),
+    until: (move) => move.Error !== undefined || ["starting", "keeping"].includes(move.Step),
+    meanwhile: (move) => {
+      const amount = `${formatBytes(move.BytesDone)} of ${formatBytes(move.Bytes || (Snapshot?.Bytes ?? 0))}`;
+      show("restore", `Restoring ${titleOf(Name)}: ${move.Waits ?? amount}`);
+    },
+  }).finally(() => show("", ""));
+  return last.Error;
 }

@@ -20,18 +20,15 @@ const START_OF_SKEPD = `${INSTALLED.root.slice(1)}/cli/bin/skepd.js`;
 export interface ServerPackage {
   /** An absolute path. */
   readonly file: string;
-  /** Like "skep_1.2.3_amd64.deb", whatever the file is called. It is safe in a shell. */
-  readonly name: string;
   /** As `skep --version` prints it. */
   readonly version: string;
-  /** As dpkg prints it. */
-  readonly debianVersion: string;
   /** The package for "all" has no runtime, and needs the system's Node.js. */
   readonly architecture: Architecture | "all";
   readonly sha256: string;
-  /** In bytes. */
-  readonly size: number;
 }
+
+/** Says why a file that is not damaged can't be unpacked. */
+class Unusable extends Error {}
 
 export async function inspectPackage(file: string): Promise<ServerPackage> {
   const refusal = (reason: string): CliError =>
@@ -39,8 +36,8 @@ export async function inspectPackage(file: string): Promise<ServerPackage> {
   const bytes = await read(file).catch((error: unknown) => {
     throw refusal(reasonOf(error));
   });
-  const parts = await unpack(bytes, refusal).catch((error: unknown) => {
-    if (error instanceof CliError) throw error;
+  const parts = await unpack(bytes).catch((error: unknown) => {
+    if (error instanceof Unusable) throw refusal(error.message);
     throw refusal(`it is damaged (${reasonOf(error)}). Copy or build it again`);
   });
   const field = (name: string): string =>
@@ -56,15 +53,8 @@ export async function inspectPackage(file: string): Promise<ServerPackage> {
     (one) => one === field("Architecture"),
   );
   if (architecture === undefined) throw wrong("Architecture", "amd64, arm64 or all");
-  return {
-    file: resolve(file),
-    name: `skep_${debianVersion}_${architecture}.deb`,
-    version: debianVersion.replace("~", "-"),
-    debianVersion,
-    architecture,
-    sha256: sha256Of(bytes),
-    size: bytes.length,
-  };
+  const version = debianVersion.replace("~", "-");
+  return { file: resolve(file), version, architecture, sha256: sha256Of(bytes) };
 }
 
 async function read(file: string): Promise<Buffer> {
@@ -76,41 +66,33 @@ async function read(file: string): Promise<Buffer> {
 }
 
 /** Unpacks all of it, so that the compression's checksums show any damage. */
-async function unpack(
-  bytes: Buffer,
-  refusal: (reason: string) => CliError,
-): Promise<{ readonly control: string; readonly data: Tree }> {
+async function unpack(bytes: Buffer): Promise<{ readonly control: string; readonly data: Tree }> {
   const members = decodeAr(bytes);
   if (members === undefined || !members.has("debian-binary")) {
-    throw refusal("it is not a Debian package. Expected a file such as skep_VERSION_amd64.deb");
+    throw new Unusable(
+      "it is not a Debian package. Expected a file such as skep_VERSION_amd64.deb",
+    );
   }
   const part = async (start: string, wanted: string): Promise<Tree> => {
     const [name, packed] = [...members].find(([one]) => one.startsWith(start)) ?? [];
     if (name === undefined || packed === undefined) throw new Error(`it lacks ${start}`);
-    const tar = await decompress(packed, name.slice(start.length + 1), refusal);
+    const tar = await decompress(packed, name.slice(start.length + 1));
     return decodeTar(tar, (path) => path === wanted);
   };
   const control = textOf(await part("control.tar", "control"), "control");
   return { control, data: await part("data.tar", START_OF_SKEPD) };
 }
 
-async function decompress(
-  packed: Buffer,
-  ending: string,
-  refusal: (reason: string) => CliError,
-): Promise<Buffer> {
+async function decompress(packed: Buffer, ending: string): Promise<Buffer> {
   if (ending === "") return packed;
   if (ending === "gz") return promisify(gunzip)(packed, { maxOutputLength: MAX_BYTES });
   if (ending === "zst") return promisify(zstdDecompress)(packed, { maxOutputLength: MAX_BYTES });
-  if (ending === "xz") return decompressXz(packed, refusal);
-  throw refusal(`it is compressed as ${ending}, expected gz, xz or zst`);
+  if (ending === "xz") return decompressXz(packed);
+  throw new Unusable(`it is compressed as ${ending}, expected gz, xz or zst`);
 }
 
 /** dpkg-deb compresses with xz by default, which Node.js cannot read. */
-async function decompressXz(
-  packed: Buffer,
-  refusal: (reason: string) => CliError,
-): Promise<Buffer> {
+async function decompressXz(packed: Buffer): Promise<Buffer> {
   const child = startProgram(["xz", "--decompress", "--stdout"], {
     stdio: ["pipe", "pipe", "ignore"],
     limitMs: UNPACK_TIMEOUT_MS,
@@ -126,7 +108,7 @@ async function decompressXz(
   });
   const [code] = await once(child, "close").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT") return [];
-    throw refusal("it is compressed with xz. Install xz on this machine");
+    throw new Unusable("it is compressed with xz. Install xz on this machine");
   });
   if (code !== 0 || bytes > MAX_BYTES) throw new Error("xz cannot unpack it");
   return Buffer.concat(parts);

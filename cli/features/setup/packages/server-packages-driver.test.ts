@@ -28,8 +28,8 @@ describe("of the user's packages", () => {
     const [all, arm] = [await deb("all", "1.0.0-rc.1"), await deb("arm64", "1.0.0-rc.1")];
     const chosen = await choose(["amd64", "arm64", "amd64"], [all, arm, arm]);
     expect([...chosen]).toMatchObject([
-      ["amd64", { file: all, architecture: "all", name: "skep_1.0.0~rc.1_all.deb" }],
-      ["arm64", { file: arm, version: "1.0.0-rc.1", debianVersion: "1.0.0~rc.1" }],
+      ["amd64", { file: all, architecture: "all" }],
+      ["arm64", { file: arm, version: "1.0.0-rc.1" }],
     ]);
   });
 

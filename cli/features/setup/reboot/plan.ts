@@ -13,7 +13,6 @@ import {
   rebootOf,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { isOnNode, type TaskState } from "../../../../shared/domain/task-state.ts";
-import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { SoleImage } from "../../../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
@@ -24,6 +23,7 @@ import { tooOldAmong } from "../../../api/node-versions.ts";
 import { joinLines } from "../../../base/output.ts";
 import type { LoginOptions } from "../machines/login-driver.ts";
 import { isDown, isReady, nameOf } from "../nodes.ts";
+import { isDataPath } from "../retire/left-data.ts";
 import { type Cluster, inOrder, roleOf, troublesOf } from "../upgrade/plan.ts";
 
 export interface Facts extends Cluster {
@@ -216,8 +216,7 @@ export function forecastOf(
 /** A task that leaves its node also leaves each bind mount that does not tie it. */
 function writesFolder({ Spec }: ApiService): boolean {
   return (Spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).some(
-    ({ Type, ReadOnly, Source = "" }) =>
-      Type === "bind" && !ReadOnly && !isSystemPath(Source) && !Source.endsWith(".sock"),
+    ({ Type, ReadOnly, Source = "" }) => Type === "bind" && !ReadOnly && isDataPath(Source),
   );
 }
 

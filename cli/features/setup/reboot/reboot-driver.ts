@@ -9,13 +9,14 @@ import {
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { getNode } from "../../../api/node-calls.ts";
 import { poll } from "../../../base/poll.ts";
+import { rememberMachines } from "../../../connection/known-clusters.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, say, warn } from "../../../context/context.ts";
 import type { Machine } from "../machines/machine.ts";
 import { readPassword } from "../machines/password-driver.ts";
 import { isManager, nameOf } from "../nodes.ts";
 import { get } from "../upgrade/cluster-driver.ts";
-import { type Entry, rememberMachines, withNodeMachines } from "../upgrade/machines-driver.ts";
+import { type Entry, withNodeMachines } from "../upgrade/machines-driver.ts";
 import { oneAtATime, refusing } from "../upgrade/turns-driver.ts";
 import { RebootManagers } from "./cluster-driver.ts";
 import { LOGIN_PAUSE_MS, NodeReboot, says } from "./node-driver.ts";

@@ -7,7 +7,7 @@ import { isJob } from "../../../api/api-verdict.ts";
 import { getNode } from "../../../api/node-calls.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
-import { knownLogins } from "../../../connection/known-clusters.ts";
+import { knownLogins, rememberMachines } from "../../../connection/known-clusters.ts";
 import { confirm, Declined } from "../../../context/confirm-driver.ts";
 import { type CliContext, say, warn } from "../../../context/context.ts";
 import { askPatiently, pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
@@ -28,7 +28,7 @@ import {
 import { planRetirement, refusalOf } from "../retire/plan.ts";
 import { readCluster, readHoldings, readRepositories } from "../retire/read-driver.ts";
 import { AGAIN, handOver, readProblems, updatePatiently } from "../retire/retire-driver.ts";
-import { type Planned, planMachines, rememberLogin } from "../setup-driver.ts";
+import { type Planned, planMachines } from "../setup-driver.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readCluster as readMembers } from "../survey/facts-driver.ts";
 import { readLostImages } from "./images-driver.ts";
@@ -232,7 +232,7 @@ async function join(
     },
     onNode: async (login, node) => {
       id = node.id;
-      await rememberLogin(id, login);
+      await rememberMachines([[id, login]]);
     },
   });
   const successor = await askPatiently(context, AGAIN, () => getNode(context, id));

@@ -316,20 +316,16 @@ class Run {
     const show = progressPrinter(context);
     const ask = async (): Promise<string | undefined> =>
       awaited(await readCluster(context, this.#id));
-    try {
-      const { trouble } = await awaitSteady(context, {
-        steadyMs,
-        timeoutMs: this.#options.timeoutMs,
-        look: async () => {
-          const text = await askPatiently(context, AGAIN, ask);
-          return { trouble: text === undefined ? undefined : { text } };
-        },
-        show: (text) => show("wait", `waiting: ${text}`),
-      });
-      if (trouble) throw new CliError(EXIT.notConverged, `timed out: ${escapedLine(trouble.text)}`);
-    } finally {
-      show("", "");
-    }
+    const { trouble } = await awaitSteady(context, {
+      steadyMs,
+      timeoutMs: this.#options.timeoutMs,
+      look: async () => {
+        const text = await askPatiently(context, AGAIN, ask);
+        return { trouble: text === undefined ? undefined : { text } };
+      },
+      show: (text) => show("wait", `waiting: ${text}`),
+    }).finally(() => show("", ""));
+    if (trouble) throw new CliError(EXIT.notConverged, `timed out: ${escapedLine(trouble.text)}`);
   }
 
   /** Lets the tasks that found no other node run here again. Returns what the user reads last. */

@@ -2,19 +2,12 @@
 import type { Command } from "commander";
 import { type CliContext, gather, parsed } from "../../../context/context.ts";
 import { parseMachineAddress } from "../machines/address.ts";
-import { type LoginOptions, withLoginOptions } from "../machines/login-driver.ts";
+import { withLoginOptions } from "../machines/login-driver.ts";
 import { packageOption } from "../packages/server-packages-driver.ts";
-import { upgrade } from "./upgrade-driver.ts";
+import { type UpgradeOptions, upgrade } from "./upgrade-driver.ts";
 
-interface Flags extends LoginOptions {
-  readonly package?: readonly string[];
-  readonly skip?: readonly string[];
-  readonly backup?: string;
-  readonly yes?: boolean;
-  readonly dryRun?: boolean;
-  /** In nanoseconds. */
-  readonly timeout?: number;
-}
+/** The timeout is in nanoseconds. */
+type Flags = Omit<UpgradeOptions, "timeoutMs"> & { readonly timeout?: number };
 
 const DEFAULT_TIMEOUT_MS = 2 * 60_000;
 
@@ -40,11 +33,6 @@ export function registerUpgrade(program: Command, context: CliContext): void {
     .action((machines: string[], flags: Flags) =>
       upgrade(context, machines.map(parseMachineAddress), {
         ...flags,
-        files: flags.package ?? [],
-        skipped: flags.skip ?? [],
-        backupFile: flags.backup,
-        yes: flags.yes === true,
-        dryRun: flags.dryRun === true,
         timeoutMs: flags.timeout === undefined ? DEFAULT_TIMEOUT_MS : flags.timeout / 1e6,
       }),
     );

@@ -5,7 +5,7 @@ import { rebootOf } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
-import { readKnownClusters, updateKnownClusters } from "../../../connection/known-clusters.ts";
+import { readKnownClusters } from "../../../connection/known-clusters.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { type MachineAddress, parseMachineAddress } from "../machines/address.ts";
 import { type LoginOptions, orMachineError, withMachines } from "../machines/login-driver.ts";
@@ -187,12 +187,4 @@ async function check(
   const probed = await orMachineError(outputOf(machine, "cannot examine the machine", probe));
   if (probed instanceof CliError) return probed.message;
   return obstacleIn(probed) ?? machine;
-}
-
-/** @param addresses by node id */
-export async function rememberMachines(addresses: ReadonlyMap<string, string>): Promise<void> {
-  await updateKnownClusters(process.env, (known) => ({
-    ...known,
-    machines: { ...known.machines, ...Object.fromEntries(addresses) },
-  }));
 }

@@ -9,6 +9,7 @@ import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
+import { rememberMachines } from "../../../connection/known-clusters.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, say, warn } from "../../../context/context.ts";
 import { SECRET_WARNING, saveBackup } from "../../cluster-backups/backup-file.ts";
@@ -19,13 +20,7 @@ import { type Architecture, architectureOf } from "../packages/layout.ts";
 import { type ServerPackage, serverPackages } from "../packages/server-packages-driver.ts";
 import { get, Managers } from "./cluster-driver.ts";
 import { newProblems, unwellAmong } from "./health.ts";
-import {
-  type Entry,
-  type NodeMachines,
-  rememberMachines,
-  withCluster,
-  withNodeMachines,
-} from "./machines-driver.ts";
+import { type Entry, type NodeMachines, withCluster, withNodeMachines } from "./machines-driver.ts";
 import { installationObstacle } from "./outcome.ts";
 import {
   type Cluster,
@@ -39,12 +34,12 @@ import { PROBE } from "./scripts.ts";
 import { refusing } from "./turns-driver.ts";
 
 export interface UpgradeOptions extends LoginOptions {
-  readonly files: readonly string[];
+  readonly package?: readonly string[];
   /** Hostnames or ids. */
-  readonly skipped: readonly string[];
-  readonly backupFile: string | undefined;
-  readonly yes: boolean;
-  readonly dryRun: boolean;
+  readonly skip?: readonly string[];
+  readonly backup?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
   readonly timeoutMs: number;
 }
 
@@ -70,8 +65,8 @@ export function upgrade(
   options: UpgradeOptions,
 ): Promise<void> {
   return withCluster(context, addresses, options, refuse, async (entry) => {
-    const chosen = withoutSkipped(entry.nodes, options.skipped);
-    const hasFiles = options.files.length > 0 || !!process.env["SKEP_PACKAGE"];
+    const chosen = withoutSkipped(entry.nodes, options.skip);
+    const hasFiles = options.package !== undefined || !!process.env["SKEP_PACKAGE"];
     // Without a file the version is known, and a refusal need not wait for a download.
     const named = hasFiles ? await packagesFor(context, chosen, options) : undefined;
     const version = [...(named?.values() ?? [])][0]?.version ?? SKEP_VERSION;
@@ -88,7 +83,7 @@ export function upgrade(
     }
     // A manager that is only restarting is judged later, when an earlier run's job has ended.
     refuse(managerObstacles(entry.nodes.filter(isDown)));
-    const backupFile = options.backupFile === undefined ? undefined : resolve(options.backupFile);
+    const backupFile = options.backup === undefined ? undefined : resolve(options.backup);
     if (backupFile !== undefined && existsSync(backupFile))
       refuse([`--backup: ${backupFile} exists already. Name a new file.`]);
     const nodes = old.filter((node) => !isDown(node));
@@ -112,7 +107,7 @@ async function carryOut(
   const managers = new Managers(context, [...new Set([entry.api, ...others])]);
   const cluster = await readSettled(context, managers, version, options);
   refuse(managerObstacles(cluster.nodes));
-  const old = withoutSkipped(cluster.nodes, options.skipped).filter((one) =>
+  const old = withoutSkipped(cluster.nodes, options.skip).filter((one) =>
     needsUpgrade(one, version),
   );
   if (old.length === 0) return endWithoutChange(context, cluster, version, options);
@@ -149,7 +144,7 @@ async function carryOut(
 }
 
 function unwellIn(cluster: Cluster, version: string, options: UpgradeOptions): readonly string[] {
-  return unwellAmong(cluster, withoutSkipped(cluster.nodes, options.skipped), version);
+  return unwellAmong(cluster, withoutSkipped(cluster.nodes, options.skip), version);
 }
 
 /** Gives a node that an earlier run has just restarted the time to be well. */
@@ -173,7 +168,7 @@ function endWithoutChange(
   version: string,
   options: UpgradeOptions,
 ): void {
-  const which = options.skipped.length === 0 ? "All nodes" : "All other nodes";
+  const which = options.skip === undefined ? "All nodes" : "All other nodes";
   context.write(`Nothing to change. ${which} have Skep ${version}.\n`);
   const unwell = unwellIn(cluster, version, options).map(escapedLine);
   if (unwell.length > 0) throw new CliError(EXIT.notConverged, unwell.join("\n"));
@@ -210,7 +205,7 @@ function targetsOf(
 function packagesFor(
   { note, signal }: CliContext,
   nodes: readonly ApiNode[],
-  { files }: UpgradeOptions,
+  { package: files = [] }: UpgradeOptions,
 ): Promise<Upgrade["packages"]> {
   const architectures = nodes.flatMap(
     ({ Description }) => architectureOf(Description?.Platform?.Architecture ?? "") ?? [],
@@ -218,7 +213,10 @@ function packagesFor(
   return serverPackages({ architectures, files, note, signal });
 }
 
-function withoutSkipped(nodes: readonly ApiNode[], skipped: readonly string[]): readonly ApiNode[] {
+function withoutSkipped(
+  nodes: readonly ApiNode[],
+  skipped: readonly string[] = [],
+): readonly ApiNode[] {
   const isNamed = (node: ApiNode, name: string): boolean => [node.ID, nameOf(node)].includes(name);
   const unknown = skipped.find((name) => !nodes.some((node) => isNamed(node, name)));
   if (unknown !== undefined) {
