@@ -6,6 +6,7 @@ import { sh } from "../../shared/util/command-line.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, say, warn } from "../context/context.ts";
+import { DEFAULT_TIMEOUT_MS } from "../project/convert/lifecycle.ts";
 import { addressLines } from "./addresses.ts";
 import { delayLine } from "./delays.ts";
 import { ProgressDisplay } from "./display.ts";
@@ -41,6 +42,18 @@ import {
 import { awaitServices, type Look, outlastProblems } from "./wait-driver.ts";
 import { names } from "./wait-rules.ts";
 import { afterOutage, applySnapshot, newWatch, type Watch } from "./watch.ts";
+
+export interface TimeoutOption {
+  /** Nanoseconds. */
+  readonly timeout?: number;
+}
+
+export function timeoutMsOf(
+  { timeout }: TimeoutOption,
+  usualMs: number = DEFAULT_TIMEOUT_MS,
+): number {
+  return timeout === undefined ? usualMs : timeout / 1e6;
+}
 
 interface Followed {
   readonly watch: Watch;

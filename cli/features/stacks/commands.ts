@@ -14,7 +14,7 @@ import { capital, type OutputOptions, renderObject, renderRows } from "../../bas
 import { formatAgo, parseCount } from "../../base/units.ts";
 import { errorOf } from "../../connection/api-client.ts";
 import { type CliContext, filtersQuery, parsed, warn, withOutput } from "../../context/context.ts";
-import { awaitStack } from "../../waiting/await-stack.ts";
+import { awaitStack, type TimeoutOption, timeoutMsOf } from "../../waiting/await-stack.ts";
 import { removeStack } from "./remove-stack.ts";
 
 const STACK_COLUMNS = {
@@ -35,11 +35,6 @@ export const END_STEPS = [
   "--end-steps",
   "Stop a running pre_start step or awaited job instead of waiting for its end",
 ] as const;
-
-interface TimeoutOption {
-  /** The value is in nanoseconds. */
-  readonly timeout?: number;
-}
 
 interface RollbackOptions extends OutputOptions, TimeoutOption, GuardOptions {
   readonly to?: string;
@@ -80,12 +75,9 @@ export function registerStackCommands(stack: Command, context: CliContext): void
       parsed("--timeout <duration>", "Wait at most this long for tasks to stop. Default: 5m"),
     )
     .action(async (names: readonly string[], options: TimeoutOption) => {
-      for (const name of names) await removeStack(context, name, timeoutMsOf(options));
+      const timeoutMs = timeoutMsOf(options, DEFAULT_TIMEOUT_MS);
+      for (const name of names) await removeStack(context, name, timeoutMs);
     });
-}
-
-function timeoutMsOf({ timeout }: TimeoutOption): number {
-  return timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6;
 }
 
 async function listStacks(context: CliContext, options: OutputOptions): Promise<void> {
@@ -158,7 +150,7 @@ async function rollBack(
   if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
   const isForScripts = options.json === true || options.format !== undefined;
   const output = isForScripts ? { ...context, write: context.note } : context;
-  await awaitStack(output, name, { ...result, Specs }, timeoutMsOf(options));
+  await awaitStack(output, name, { ...result, Specs }, timeoutMsOf(options, DEFAULT_TIMEOUT_MS));
 }
 
 export function describeRollback(

@@ -1,10 +1,6 @@
 /** Takes a command's place in the order of deploys, which the leader keeps. */
 
-import {
-  type CommandStart,
-  START_PATH,
-  type StartReport,
-} from "../../../shared/domain/api/stack.ts";
+import { type CommandStart, START_PATH } from "../../../shared/domain/api/stack.ts";
 import { SELF_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { stackPath } from "../../api/stack-api.ts";
@@ -12,39 +8,27 @@ import { withoutRoute } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 
 /** Undefined if the server is no skepd, or one that is too old. The deploy says so later. */
-function readStart(context: CliContext): Promise<StartReport | undefined> {
-  return context.api().call(START_PATH, { signal: context.signal }).catch(withoutRoute);
-}
-
-function startIn(report: StartReport | undefined): CommandStart | undefined {
-  return report && { Index: report.Index, Count: report.Count };
-}
-
 export async function askStart(context: CliContext): Promise<CommandStart | undefined> {
-  return startIn(await readStart(context));
+  const { signal } = context;
+  const report = await context.api().call(START_PATH, { signal }).catch(withoutRoute);
+  return report && { Index: report.Index, Count: report.Count };
 }
 
 /**
  * Asks while Compose reads the project, which takes longer. A project's fault is reported at once.
- * @param read gets a function that says whether a stack keeps variables, without another request
  */
 export function withStart<Read>(
   context: CliContext,
-  read: (hasVariables: (stack: string) => Promise<boolean>) => Promise<Read>,
+  read: () => Promise<Read>,
 ): Promise<readonly [Read, CommandStart | undefined]> {
   const { tunnel } = context.api().target;
   return duringAll([context.signal], async (signal) => {
-    let asked: Promise<StartReport | undefined> | undefined;
-    const ask = (): Promise<StartReport | undefined> => {
-      asked ??= readStart({ ...context, signal });
-      return asked;
-    };
-    const reading = read(async (stack) => (await ask())?.WithVariables?.includes(stack) === true);
+    const reading = read();
     // An early login over ssh does not keep the process alive, and the request reports its failure.
     const loggedIn = tunnel?.("early").catch(() => reading);
-    const asking = Promise.race([loggedIn, reading]).then(ask);
+    const asking = Promise.race([loggedIn, reading]).then(() => askStart({ ...context, signal }));
     await Promise.all([reading, Promise.allSettled([asking])]);
-    return [await reading, startIn(await asking)];
+    return [await reading, await asking];
   });
 }
 

@@ -2,23 +2,21 @@
 import type { Command } from "commander";
 import { guard, questionsOf, withGuards } from "../../api/guard-driver.ts";
 import { type CliContext, parsed } from "../../context/context.ts";
-import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../../project/names/read-project-driver.ts";
+import { type TimeoutOption, timeoutMsOf } from "../../waiting/await-stack.ts";
 import { chooseServices } from "./chosen-services.ts";
 import { staleFileFacts } from "./stale-files-driver.ts";
 import {
   awaitStarted,
+  awaitStopped,
   changeServices,
   checkOf,
   discardOption,
   type StopOptions,
-  stopAndWait,
 } from "./stop-driver.ts";
 
-interface Options extends ProjectChoice, StopOptions {
+interface Options extends ProjectChoice, StopOptions, TimeoutOption {
   readonly detach?: boolean;
-  /** Nanoseconds. */
-  readonly timeout?: number;
 }
 
 const ABOUT = {
@@ -37,8 +35,7 @@ export function registerStop(program: Command, context: CliContext): void {
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
-        const timeoutMs =
-          options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
+        const timeoutMs = timeoutMsOf(options);
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
         const waits = options.detach !== true && process.env["SKEP_PLAN"] === undefined;
         const request = {
@@ -51,10 +48,10 @@ export function registerStop(program: Command, context: CliContext): void {
           const foresee = () => questionsOf(checkOf(context, verb, request));
           await guard(context, options, facts, { foresee });
         }
-        if (verb === "stop" && waits)
-          return stopAndWait(context, { services, request, guards: options, timeoutMs });
         const changed = await changeServices(context, verb, request, options);
-        if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0, services);
+        if (!waits) return;
+        if (verb === "stop") return awaitStopped(context, services, timeoutMs);
+        await awaitStarted(context, changed, timeoutMs, named.length === 0, services);
       });
   }
 }

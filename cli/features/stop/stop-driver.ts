@@ -57,16 +57,11 @@ export function checkOf(
     context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body });
 }
 
-interface Stop {
-  readonly services: readonly ApiService[];
-  readonly request: StopRequest;
-  readonly guards: GuardOptions;
-  readonly timeoutMs: number;
-}
-
-export async function stopAndWait(context: CliContext, stop: Stop): Promise<void> {
-  const { services, request, guards, timeoutMs } = stop;
-  if (services.length > 0) await changeServices(context, "stop", request, guards);
+export async function awaitStopped(
+  context: CliContext,
+  services: readonly ApiService[],
+  timeoutMs: number,
+): Promise<void> {
   refuseUnseen(await awaitEnd(context, services, timeoutMs));
   context.write(`${namesOf(services)} ${services.length === 1 ? "is" : "are"} stopped.\n`);
 }

@@ -12,7 +12,6 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { usageError } from "../../../base/units.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, parsed, say } from "../../../context/context.ts";
-import { DEFAULT_TIMEOUT_MS } from "../../../project/convert/lifecycle.ts";
 import { twoMeanings } from "../../../project/names/meanings.ts";
 import { servicesCalled } from "../../../project/names/project-names.ts";
 import {
@@ -25,6 +24,7 @@ import {
 } from "../../../project/names/read-project-driver.ts";
 import type { Project } from "../../../project/read/model.ts";
 import { mayHaveVariables } from "../../../project/variables/values-driver.ts";
+import { type TimeoutOption, timeoutMsOf } from "../../../waiting/await-stack.ts";
 import { stopOrder } from "../../stop/order.ts";
 import {
   changeServices,
@@ -39,10 +39,8 @@ import { removeStack } from "../remove-stack.ts";
 import { deleteVolumes, readStackVolumes, spareForeign } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
 
-interface DownOptions extends ProjectChoice, StopOptions {
+interface DownOptions extends ProjectChoice, StopOptions, TimeoutOption {
   readonly volumes?: boolean;
-  /** Nanoseconds. */
-  readonly timeout?: number;
 }
 
 interface Chosen {
@@ -114,15 +112,10 @@ async function chooseStack(
 async function down(
   context: CliContext,
   { stack, project, isDoubtful, unnamed }: Chosen,
-  {
-    volumes: deletes = false,
-    yes = false,
-    careful = false,
-    timeout,
-    discardAnonVolumes,
-  }: DownOptions,
+  options: DownOptions,
 ): Promise<void> {
-  const timeoutMs = timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6;
+  const { volumes: deletes = false, yes = false, careful = false, discardAnonVolumes } = options;
+  const timeoutMs = timeoutMsOf(options);
   // `skep plan` sets this variable.
   if (process.env["SKEP_PLAN"] !== undefined) {
     if (deletes) throw new CliError(EXIT.usage, "--volumes: a plan can't try to delete volumes");

@@ -23,7 +23,6 @@ import {
   warn,
   withOutput,
 } from "../../../context/context.ts";
-import { DEFAULT_TIMEOUT_MS } from "../../../project/convert/lifecycle.ts";
 import {
   chosenStack,
   type ProjectChoice,
@@ -31,7 +30,7 @@ import {
 } from "../../../project/names/read-project-driver.ts";
 import { envFileText } from "../../../project/variables/env-file.ts";
 import { splitAssignment } from "../../../project/variables/values-driver.ts";
-import { awaitStack } from "../../../waiting/await-stack.ts";
+import { awaitStack, type TimeoutOption, timeoutMsOf } from "../../../waiting/await-stack.ts";
 import { changeLine } from "../compose/deploy-driver.ts";
 import { readAssignments, readEnvFile } from "./input-driver.ts";
 
@@ -39,11 +38,9 @@ interface Choice extends ProjectChoice {
   readonly previews?: boolean;
 }
 
-interface ChangeOptions extends Choice, GuardOptions {
+interface ChangeOptions extends Choice, GuardOptions, TimeoutOption {
   readonly deploy: boolean;
   readonly detach?: boolean;
-  /** Nanoseconds. */
-  readonly timeout?: number;
 }
 
 export function registerEnv(program: Command, context: CliContext): void {
@@ -74,11 +71,14 @@ export function registerEnv(program: Command, context: CliContext): void {
     .description("Remove variables, and update the services that use them")
     .argument("[name...]")
     .option("--all", "Remove all, and change no service. The stack deploys with .env again")
-    .action((names: readonly string[], options: ChangeOptions & { readonly all?: boolean }) => {
-      if ((options.all === true) === names.length > 0 || (options.all && options.previews))
-        throw new CliError(EXIT.usage, "expected either names of variables, or --all alone");
-      return options.all ? removeAll(context, options) : remove(context, names, options);
-    });
+    .action(
+      async (names: readonly string[], options: ChangeOptions & { readonly all?: boolean }) => {
+        if ((options.all === true) === names.length > 0 || (options.all && options.previews))
+          throw new CliError(EXIT.usage, "expected either names of variables, or --all alone");
+        if (options.all) return removeAll(context, options);
+        await change(context, await chosenStack(context, options), { Remove: names }, options);
+      },
+    );
   withOutput(command("ls").alias("list"), false)
     .description("List the variables, and the services that use them")
     .option("-q, --quiet", "Print only names")
@@ -105,14 +105,6 @@ async function importFile(
     context.note(`Compose's own settings are not stored: ${settings.join(", ")}.\n`);
   const values = all.filter(({ Name }) => !settings.includes(Name));
   await change(context, stack, { Set: values, IsImport: true }, options);
-}
-
-async function remove(
-  context: CliContext,
-  names: readonly string[],
-  options: ChangeOptions,
-): Promise<void> {
-  await change(context, await chosenStack(context, options), { Remove: names }, options);
 }
 
 async function removeAll(context: CliContext, options: ChangeOptions): Promise<void> {
@@ -153,8 +145,7 @@ async function change(
   context.write(`${done}, as version ${result.Version}.\n${changes.map(changeLine).join("")}`);
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   if (options.detach || process.env["SKEP_PLAN"] !== undefined) return;
-  const timeoutMs = options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
-  await awaitStack(context, stack, result, timeoutMs);
+  await awaitStack(context, stack, result, timeoutMsOf(options));
 }
 
 async function readVariables(
