@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { NodeAddresses, SwarmInit } from "../../shared/contract/docker.ts";
-import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api-types.ts";
+import type { ApiInfo, ApiVersions } from "../../shared/domain/api/api-types.ts";
 import { TRUSTED_LINKS_LABEL } from "../../shared/domain/network/trusted-links.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { readInputText } from "../../shared/node/input-file.ts";
@@ -11,6 +11,7 @@ import type { OutputOptions } from "../base/output.ts";
 import { type Fact, factLines, renderObject } from "../base/output.ts";
 import { parseInteger } from "../base/units.ts";
 import { type CliContext, gather, parsed, sayObject, withOutput } from "../context/context.ts";
+import { changeSpec } from "./settings/cluster-spec.ts";
 
 interface AddressOptions {
   readonly advertiseAddr?: string;
@@ -194,9 +195,9 @@ function registerTokens(program: Command, context: CliContext): void {
       }
       if (options.rotate === true) {
         const flag = role === "worker" ? "rotateWorkerToken" : "rotateManagerToken";
-        await updateSwarm(context, { [flag]: true });
+        await changeSpec(context, (spec) => spec, { [flag]: true });
       }
-      if (options.quiet === true) context.write(`${tokenOf(await swarm(context), role)}\n`);
+      if (options.quiet === true) context.write(`${await tokenOf(context, role)}\n`);
       else await printJoinCommand(context, role);
     });
   program
@@ -205,7 +206,8 @@ function registerTokens(program: Command, context: CliContext): void {
     .option("--rotate", "Make a new key")
     .option("-q, --quiet", "Print only the key")
     .action(async (options: { rotate?: boolean; quiet?: boolean }) => {
-      if (options.rotate === true) await updateSwarm(context, { rotateManagerUnlockKey: true });
+      if (options.rotate === true)
+        await changeSpec(context, (spec) => spec, { rotateManagerUnlockKey: true });
       await printUnlockKey(context, options.quiet === true);
     });
   program
@@ -217,25 +219,13 @@ function registerTokens(program: Command, context: CliContext): void {
     });
 }
 
-function swarm(context: CliContext): Promise<ApiSwarm> {
-  return context.api().call("/swarm");
-}
-
-async function updateSwarm(context: CliContext, flags: Record<string, boolean>): Promise<void> {
-  const present = await swarm(context);
-  await context.api().call("/swarm/update", {
-    method: "POST",
-    query: { version: present.Version.Index, ...flags },
-    body: present.Spec,
-  });
-}
-
-function tokenOf(present: ApiSwarm, role: "worker" | "manager"): string {
-  return role === "worker" ? present.JoinTokens.Worker : present.JoinTokens.Manager;
+async function tokenOf(context: CliContext, role: "worker" | "manager"): Promise<string> {
+  const { JoinTokens } = await context.api().call("/swarm");
+  return role === "worker" ? JoinTokens.Worker : JoinTokens.Manager;
 }
 
 async function printJoinCommand(context: CliContext, role: "worker" | "manager"): Promise<void> {
-  const token = tokenOf(await swarm(context), role);
+  const token = await tokenOf(context, role);
   const info = await context.api().call("/info");
   const self = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === info.Swarm.NodeID);
   const address = self?.Addr ?? `${info.Swarm.NodeAddr}:2377`;

@@ -8,13 +8,16 @@ export type Get = <Path extends string>(
   path: KnownPath<"GET", Path>,
 ) => Promise<AnswerAt<"GET", Path>>;
 
+/** @param rotations the flags of the query that renew a token or the unlock key */
 export async function changeSpec(
   { api }: CliContext,
   change: (spec: SwarmSpec) => SwarmSpec,
+  rotations: Readonly<Record<string, boolean>> = {},
 ): Promise<void> {
   const { Version, Spec } = await api().call("/swarm");
   const body = { ...Spec, ...change(Spec) };
-  await api().call("/swarm/update", { method: "POST", query: { version: Version.Index }, body });
+  const query = { version: Version.Index, ...rotations };
+  await api().call("/swarm/update", { method: "POST", query, body });
 }
 
 /** @param value undefined removes the label */

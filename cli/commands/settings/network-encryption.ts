@@ -7,18 +7,14 @@ import { changeSpec } from "./cluster-spec.ts";
 
 export async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
   await requirePeers(context);
-  if (Encrypted && (await hasPlainNetworks(context))) return encryptNetworks(context);
-  const { Spec } = await context.api().call("/swarm");
+  const api = context.api();
+  if (Encrypted && (await api.call("/networks")).some(isPlainByDefault)) {
+    const { Networks } = await api.call("/skep/v1/network/encrypt", { method: "POST" });
+    if (Networks.length > 0) context.note(`Encrypted ${Networks.join(", ")}. No task restarts.\n`);
+    return;
+  }
+  const { Spec } = await api.call("/swarm");
   if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
   await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
   if (!Encrypted) context.note("Networks that are encrypted stay so. New ones will be plain.\n");
-}
-
-async function hasPlainNetworks({ api }: CliContext): Promise<boolean> {
-  return (await api().call("/networks")).some(isPlainByDefault);
-}
-
-async function encryptNetworks(context: CliContext): Promise<void> {
-  const { Networks } = await context.api().call("/skep/v1/network/encrypt", { method: "POST" });
-  if (Networks.length > 0) context.note(`Encrypted ${Networks.join(", ")}. No task restarts.\n`);
 }

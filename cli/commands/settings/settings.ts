@@ -28,6 +28,7 @@ import {
 } from "../../../shared/domain/specs/log-limit.ts";
 import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
 import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -35,7 +36,6 @@ import { printUnlockKey } from "../cluster.ts";
 import { changeSpec, type Get, withLabel } from "./cluster-spec.ts";
 import { setMetricsPort, unscrapedNotes } from "./metrics-port.ts";
 import { setEncryption } from "./network-encryption.ts";
-import { TASK_LIMIT_PATH, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
 
 export interface Reading {
   /** `write` takes this text back. */
@@ -54,6 +54,7 @@ export interface Setting {
 }
 
 const ON_OFF = ["on", "off"];
+const TASK_LIMIT_PATH = "/skep/v1/task-limit";
 const POLICY_PATH = "/skep/v1/volumes/policy";
 
 const onOff = (isOn: boolean | undefined): string => (isOn === true ? "on" : "off");
@@ -87,13 +88,25 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     about: "How many tasks the cluster may have",
     values: "A number, or auto for the limit that follows from the managers' memory",
     async read(get) {
-      const limit = await get(TASK_LIMIT_PATH);
-      const facts = taskLimitFacts(limit).flatMap(([fact, is]) => (is ? `${fact}: ${is}` : []));
-      const value = limit.Source === "set" ? String(limit.MaxTasks) : "auto";
-      return { value, notes: [...facts, ...limit.Warnings] };
+      const { MaxTasks, Source, Tasks, Capacity: fits, Warnings } = await get(TASK_LIMIT_PATH);
+      const limit = MaxTasks === null ? "none" : `${MaxTasks} tasks`;
+      const notes = [
+        `Limit: ${limit} (${Source === "set" ? "set" : "auto"})`,
+        `Services ask for: ${Tasks} tasks`,
+      ];
+      if (fits) {
+        const room = `${formatBytes(fits.Bytes)} of ${fits.Bound} on ${fits.Manager}`;
+        notes.push(`Smallest manager: ${fits.Tasks} tasks (${room})`);
+      }
+      return {
+        value: Source === "set" ? String(MaxTasks) : "auto",
+        notes: [...notes, ...Warnings],
+      };
     },
-    write: (context, value, name) =>
-      context.api().call(TASK_LIMIT_PATH, taskLimitCall(value, name)),
+    write(context, value, name) {
+      const body = { MaxTasks: parseTaskLimit(value, name) };
+      return context.api().call(TASK_LIMIT_PATH, { method: "POST", body });
+    },
   },
   "task-history-limit": {
     about: "How many ended tasks of a replica are kept",
@@ -251,6 +264,14 @@ function durationFrom(least: string, example: string): (text: string, name: stri
     if (ms >= leastMs) return Math.round(ms * 1e6);
     throw usageError(name, text, `a duration of at least ${least}, like ${example}`);
   };
+}
+
+/** The API expects 0 for auto. */
+function parseTaskLimit(text: string, name: string): number {
+  const isNumber = /^(\d{1,15}|\d{1,3}([,_]\d{3}){1,4})$/.test(text);
+  const limit = isNumber ? Number(text.replaceAll(/[,_]/g, "")) : 0;
+  if (limit > 0 || text === "auto") return limit;
+  throw usageError(name, text, "a number of at least 1, or auto");
 }
 
 function parseLogLimit(text: string, name: string): LogLimitSetting {
