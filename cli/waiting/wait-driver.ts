@@ -61,49 +61,36 @@ export function awaitServices<Own extends Look>(
   context: CliContext,
   how: Omit<Poll<Own & Outlook>, "ask" | "until"> & { readonly look: () => Promise<Own> },
 ): Promise<Own & Outlook> {
-  const listed = new WaitProblems(context);
+  let standstills: Standstills = new Map();
+  let listed: Reading = { problems: [] };
+  // Until the first reading, the list may still have what the command has cured.
+  let readAt: Instant | undefined;
   return poll(context, {
     ...how,
     ask: async () => {
       const look = await how.look();
-      return { ...look, ...(await listed.look(look.awaited, look.now)) };
+      const { awaited, now } = look;
+      readAt ??= now + LINGER_MS;
+      standstills = nextStandstills(standstills, awaited, now);
+      const reads = now >= readAt && !awaited.every(({ hasArrived }) => hasArrived);
+      if (reads) {
+        readAt = now + READ_MS;
+        listed = await readProblems(context, listed);
+      }
+      const isFresh = reads && listed.failure === undefined;
+      const blocker = isFresh ? blockerOf(listed.problems, awaited, standstills, now) : undefined;
+      return { ...look, ...outlookOf(listed, awaited), blocker };
     },
     until: ({ state, blocker }) => state === "over" || blocker !== undefined,
     outlasts: ({ state }) => state === "settling",
   });
 }
 
-class WaitProblems {
-  readonly #context: CliContext;
-  #standstills: Standstills = new Map();
-  #listed: Reading = { problems: [] };
-  /** Until the first reading, the list may still have what the command has cured. */
-  #readAt: Instant | undefined;
-
-  constructor(context: CliContext) {
-    this.#context = context;
-  }
-
-  async look(services: readonly Awaited[], now: Instant): Promise<Outlook> {
-    this.#readAt ??= now + LINGER_MS;
-    this.#standstills = nextStandstills(this.#standstills, services, now);
-    if (now < this.#readAt || services.every(({ hasArrived }) => hasArrived)) {
-      return this.#outlook(services);
-    }
-    this.#readAt = now + READ_MS;
-    this.#listed = await readProblems(this.#context, this.#listed);
-    if (this.#listed.failure !== undefined) return this.#outlook(services);
-    const blocker = blockerOf(this.#listed.problems, services, this.#standstills, now);
-    return { ...this.#outlook(services), blocker };
-  }
-
-  #outlook(services: readonly Awaited[]): Outlook {
-    const { failure } = this.#listed;
-    const problems = hindering(this.#listed.problems, services);
-    if (failure !== undefined)
-      return { problems, notices: [{ id: "", text: warningOf(failure), isWarning: true }] };
-    return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
-  }
+function outlookOf({ problems: all, failure }: Reading, services: readonly Awaited[]): Outlook {
+  const problems = hindering(all, services);
+  if (failure !== undefined)
+    return { problems, notices: [{ id: "", text: warningOf(failure), isWarning: true }] };
+  return { problems, notices: problems.map((one) => ({ id: one.id, text: noticeOf(one) })) };
 }
 
 /**
