@@ -89,7 +89,7 @@ export function serviceFacts(
   };
 }
 
-function modeOf({ Mode = {} }: ServiceSpec): Pick<ServiceFacts, "mode" | "replicas"> {
+export function modeOf({ Mode = {} }: ServiceSpec): Pick<ServiceFacts, "mode" | "replicas"> {
   if (Mode.Global !== undefined) return { mode: "global" };
   if (Mode.GlobalJob !== undefined) return { mode: "global-job" };
   if (Mode.ReplicatedJob === undefined) {

@@ -1,19 +1,14 @@
 /** The requests that the commands for stacks share. */
 
 import type { DeployQuery } from "../../shared/contract/common.ts";
+import type { BodyOf } from "../../shared/contract/lookup.ts";
 import type { StackRollbackRequest } from "../../shared/contract/stacks.ts";
-import type { Consent } from "../../shared/domain/api/findings.ts";
-import type {
-  StackDeploy,
-  StackObjectKind,
-  StackResult,
-  StackRollback,
-} from "../../shared/domain/api/stack.ts";
+import type { StackDeploy, StackObjectKind, StackResult } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../base/exit.ts";
-import type { AnswerAt } from "../connection/api-client.ts";
+import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 
 /** skepd may have to copy a new image to the other managers first. */
@@ -46,20 +41,13 @@ export function listMembers(
   return context.api().call(`/${kind}s`, { query: { filters } });
 }
 
-export function postToStack(
+export function postToStack<Action extends "deploy" | "rollback">(
   context: CliContext,
   name: string,
-  action: "deploy",
-  body: StackDeploy,
-  query?: DeployQuery,
-): Promise<StackResult>;
-export function postToStack(
-  context: CliContext,
-  name: string,
-  action: "rollback",
-  body: StackRollbackRequest,
-  query?: Consent,
-): Promise<StackRollback>;
+  action: Action,
+  body: BodyOf<`POST /skep/v1/stacks/:id/${Action}`>,
+  query?: OptionsAt<"POST", `/skep/v1/stacks/${string}/${Action}`>["query"],
+): Promise<AnswerAt<"POST", `/skep/v1/stacks/${string}/${Action}`>>;
 export async function postToStack(
   context: CliContext,
   name: string,

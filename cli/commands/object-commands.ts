@@ -52,7 +52,7 @@ export function addInspect(
 export function addRemove(
   parent: Command,
   context: CliContext,
-  path: `/${"services" | "nodes" | "secrets" | "configs"}`,
+  path: `/${"services" | "nodes" | "secrets" | "configs" | "skep/v1/ui/tokens"}`,
 ): Command {
   return parent
     .command("rm")

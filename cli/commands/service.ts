@@ -9,6 +9,7 @@ import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { PROTECTION_LABELS } from "../../shared/domain/specs/protections.ts";
 import { withLabels } from "../../shared/domain/specs/spec-labels.ts";
 import { withNotedScratch } from "../../shared/domain/volumes/plain-folders.ts";
+import { modeOf } from "../api/api-verdict.ts";
 import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -222,20 +223,11 @@ function serviceRow(service: ApiService, quiet: boolean): OutputRow {
   return {
     ID: quiet ? service.ID : service.ID.slice(0, 12),
     Name: service.Spec.Name ?? "",
-    Mode: modeOf(service.Spec),
+    Mode: modeOf(service.Spec).mode.replace("-", " "),
     Replicas: replicasOf(service),
     Image: imageText(service.Spec.TaskTemplate?.ContainerSpec?.Image),
     Ports: portsText(service.Endpoint?.Ports, service.Spec),
   };
-}
-
-function modeOf(spec: ServiceSpec): string {
-  const modes: readonly [keyof NonNullable<ServiceSpec["Mode"]>, string][] = [
-    ["Global", "global"],
-    ["ReplicatedJob", "replicated job"],
-    ["GlobalJob", "global job"],
-  ];
-  return modes.find(([key]) => spec.Mode?.[key] !== undefined)?.[1] ?? "replicated";
 }
 
 function replicasOf(service: ApiService): string {

@@ -11,6 +11,7 @@ import { factLines, type OutputOptions, type OutputRow, renderRows } from "../ba
 import { formatAgo, usageError } from "../base/units.ts";
 import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
 import { stacksIn } from "../features/access/rights.ts";
+import { addRemove } from "./object-commands.ts";
 
 interface CreateOptions {
   readonly role: string;
@@ -42,17 +43,9 @@ export function registerUiToken(ui: Command, context: CliContext): void {
       context.write(renderRows(rows, COLUMNS, Tokens, options));
     },
   );
-  token
-    .command("rm")
-    .alias("remove")
+  addRemove(token, context, TOKENS)
     .description("Remove tokens, and close their logins")
-    .argument("<name...>")
-    .action(async (names: readonly string[]) => {
-      for (const name of names) {
-        await context.api().call(`${TOKENS}/${encodeURIComponent(name)}`, { method: "DELETE" });
-        context.write(`${name}\n`);
-      }
-    });
+    .argument("<name...>");
 }
 
 async function create(context: CliContext, options: CreateOptions): Promise<void> {

@@ -16,16 +16,16 @@ export function withEnvironment(flags: FlagValues): FlagValues {
   const given = (name: string): readonly string[] =>
     textsOf(flags[name]).map((variable) => withValue(variable, process.env));
   const ofFiles = textsOf(flags["env-file"]).flatMap((path) =>
-    parseEnvFile(readEnvFile(path), path, process.env),
+    parseEnvFile(readFlagFile("--env-file", path), path, process.env),
   );
   return { ...flags, env: [...ofFiles, ...given("env")], "env-add": given("env-add") };
 }
 
-function readEnvFile(path: string): Uint8Array {
+export function readFlagFile(flag: string, path: string): Buffer {
   try {
     return readInputFile(path);
   } catch (error) {
-    throw new CliError(EXIT.usage, `--env-file: cannot read ${path}: ${reasonOf(error)}`);
+    throw new CliError(EXIT.usage, `${flag}: cannot read ${path}: ${reasonOf(error)}`);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Shows the services' progress: as lines that a terminal redraws, or as a line for each change. */
 import { plainLine } from "../../shared/util/plain-text.ts";
+import { joinLines } from "../base/output.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 
 /** A terminal that does not know its size has 0 for both. */
@@ -57,7 +58,7 @@ export class ProgressDisplay {
   finish(): void {
     if (this.#isFinished || this.#terminal === false) return;
     this.#isFinished = true;
-    this.#write(`${this.#erase()}${joined(this.#lines(this.#services))}`);
+    this.#write(`${this.#erase()}${joinLines(this.#lines(this.#services))}`);
   }
 
   #draw(): void {
@@ -70,12 +71,12 @@ export class ProgressDisplay {
       );
       for (const [at, line] of this.#shown.entries())
         if (this.#services[at]?.state === "waiting") this.#waits.add(line);
-      if (changed.length > 0) this.#write(joined(changed));
+      if (changed.length > 0) this.#write(joinLines(changed));
       return;
     }
     const lines = this.#fitted(this.#terminal);
-    if (joined(lines) === joined(before)) return;
-    this.#write(`${this.#erase()}${NO_WRAP}${joined(lines)}${WRAP}`);
+    if (joinLines(lines) === joinLines(before)) return;
+    this.#write(`${this.#erase()}${NO_WRAP}${joinLines(lines)}${WRAP}`);
     this.#shown = lines;
   }
 
@@ -104,8 +105,4 @@ export class ProgressDisplay {
     );
     return [...lines, ...this.#warnings].map((line) => plainLine(line, MAX_TEXT));
   }
-}
-
-function joined(lines: readonly string[]): string {
-  return lines.map((line) => `${line}\n`).join("");
 }

@@ -3,7 +3,6 @@
 import type { KnownPath } from "../../shared/contract/lookup.ts";
 import type { ApiInfo, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { StackChange, StackVersionReport } from "../../shared/domain/api/stack.ts";
-import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
@@ -13,7 +12,7 @@ import type { Finding } from "../../shared/util/error-reason.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { taskFacts } from "../api/api-verdict.ts";
-import { stackPath } from "../api/stack-api.ts";
+import { stackFilter, stackPath } from "../api/stack-api.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
 import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
@@ -22,10 +21,11 @@ import { type Evidence, LOG_LINES } from "./report.ts";
 import { readTasks } from "./rollout-driver.ts";
 import type { Snapshot } from "./snapshot.ts";
 
+/** Longer than a manager waits for a leader, so that its own refusal arrives first. */
 const ANSWER_MS = 10_000;
 const MAX_NODES_EXPLAINED = 10;
 
-function get<Path extends string>(
+export function get<Path extends string>(
   { api, signal }: CliContext,
   path: KnownPath<"GET", Path>,
   options: OptionsAt<"GET", Path> = {},
@@ -41,9 +41,7 @@ export async function readSnapshot(
 ): Promise<Snapshot> {
   const ids = awaited.map(({ ID }) => ID);
   const readServices = (): Promise<readonly ApiService[]> =>
-    get(context, "/services", {
-      query: { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) },
-    });
+    get(context, "/services", { query: { filters: filtersQuery([stackFilter(stack)]) } });
   const timeout = { timeoutMs: ANSWER_MS };
   const tasks = await readTasks(context, ids, timeout).catch(async (error: unknown) => {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;

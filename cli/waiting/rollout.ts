@@ -33,7 +33,7 @@ export interface Obstacle {
   readonly task?: string;
 }
 
-export function isWanted({ DesiredState }: ApiTask): boolean {
+export function isWanted({ DesiredState }: { readonly DesiredState: string }): boolean {
   return DesiredState !== "shutdown" && DesiredState !== "remove";
 }
 

@@ -14,6 +14,7 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import { makeSocketFolder } from "../../connection/ssh-tunnel.ts";
 import { destinationOf } from "./destination.ts";
@@ -60,7 +61,8 @@ async function serve(
   const destination = destinationOf(method, path);
   const body = destination === "refused" ? undefined : await buffer(request);
   const isPlanned =
-    destination === "plan" || (destination === "new-network" && isSwarmNetwork(parsed(body)));
+    destination === "plan" ||
+    (destination === "new-network" && isSwarmNetwork(jsonIn(String(body))));
   if (!isPlanned && destination !== "cluster") {
     refused.push(`${method} ${path}`);
     // The connection stays open, or a client that still writes its body would miss the answer.
@@ -80,14 +82,6 @@ async function serve(
   }
   response.writeHead(answer.statusCode ?? 502, answer.headers);
   await pipeline(answer, response);
-}
-
-function parsed(body: Buffer | undefined): unknown {
-  try {
-    return JSON.parse(String(body));
-  } catch {
-    return undefined;
-  }
 }
 
 function refuse(response: ServerResponse, status: number, message: string): void {

@@ -22,6 +22,7 @@ import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import type { CliContext } from "../../context/context.ts";
+import { isWanted } from "../../waiting/rollout.ts";
 import { lastBackupText, volumeWarnings } from "../volume-backups/backup-words.ts";
 
 const MARKS = { create: "+", update: "~", remove: "-", none: " " } as const;
@@ -175,8 +176,7 @@ function placesText(planned: readonly PlannedTask[]): string {
   const byNode = new Map<string, string[]>();
   for (const { Name, From, To } of planned) {
     if (To === undefined) continue;
-    const names = byNode.get(To) ?? [];
-    byNode.set(To, names);
+    const names = byNode.getOrInsert(To, []);
     names.push(From === undefined || From === To ? Name : `${Name} (from ${From})`);
   }
   const width = Math.max(...[...byNode.keys()].map((node) => node.length));
@@ -255,7 +255,7 @@ export function whyText(given: WhyReport, now: number, address?: Address): strin
     ...choicesOf(why.Volumes ?? []).map((choice) => choiceText("  ! ", choice, address)),
   );
   if (Nodes !== undefined) {
-    const { Node = "" } = Tasks.find((one) => isWanted(one.DesiredState) && one.Node !== "") ?? {};
+    const { Node = "" } = Tasks.find((one) => isWanted(one) && one.Node !== "") ?? {};
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
     text.push(nodesTable(Nodes, Node));
   }
@@ -294,10 +294,6 @@ const PAST_COLUMNS = {
   ExitCode: "EXIT CODE",
   Message: "MESSAGE",
 };
-
-function isWanted(desiredState: string): boolean {
-  return desiredState !== "shutdown" && desiredState !== "remove";
-}
 
 function nodesTable(nodes: readonly NodeAnswer[], taken: string): string {
   const shown = nodes.filter(({ Node }, at) => at < MAX_NODES || Node === taken);

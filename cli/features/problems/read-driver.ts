@@ -1,6 +1,5 @@
 /** Asks a manager how its cluster is. */
 
-import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { EvidenceList } from "../../../shared/domain/verdict/evidence.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
@@ -8,8 +7,8 @@ import { isKnownLimited } from "../../api/is-limited.ts";
 import { refuseTooOld } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { NO_CLUSTER_YET } from "../../base/system-errors.ts";
-import type { AnswerAt, OptionsAt } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
+import { get } from "../../waiting/read-driver.ts";
 
 export interface ClusterStatus {
   readonly list: ProblemList;
@@ -23,9 +22,6 @@ export interface Summary {
   readonly nodes: readonly ApiNode[];
   readonly services: readonly ApiService[];
 }
-
-/** Longer than a manager waits for a leader, so that its own refusal arrives first. */
-const TIMEOUT_MS = 10_000;
 
 /** After a start and around an election, an empty list is no proof that all is well. */
 export function isUndecided({ problems, settling }: ProblemList): boolean {
@@ -56,7 +52,7 @@ function isClear(list: ProblemList): boolean {
  * list is read after them, so that its verdicts know of a write that the user has just made.
  */
 async function readConfirmed(context: CliContext, isLimited: boolean): Promise<ClusterStatus> {
-  const [nodes, services] = await Promise.all([ask(context, "/nodes"), ask(context, "/services")]);
+  const [nodes, services] = await Promise.all([get(context, "/nodes"), get(context, "/services")]);
   const [list, leader] = await Promise.all([readProblems(context), readLeader(context, isLimited)]);
   if (!isClear(list)) return { list, ...leader };
   // The empty list of a manager that is too old is no proof that the services are well.
@@ -66,7 +62,7 @@ async function readConfirmed(context: CliContext, isLimited: boolean): Promise<C
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
   try {
-    return await ask(context, "/skep/v1/problems", { query: { indispensable: "1" } });
+    return await get(context, "/skep/v1/problems", { query: { indispensable: "1" } });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     const why = `${context.api().target.name} keeps no list of problems: it is no skepd`;
@@ -78,7 +74,7 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
 /** Only a leader has evidence. Without one, the status keeps its exit code. */
 export async function readEvidence(context: CliContext): Promise<EvidenceList | undefined> {
   try {
-    return await ask(context, "/skep/v1/evidence");
+    return await get(context, "/skep/v1/evidence");
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;
     context.note(`warning: cannot get the evidence from the leader: ${error.message}\n`);
@@ -91,15 +87,7 @@ async function readLeader(
   isLimited: boolean,
 ): Promise<Pick<ClusterStatus, "leader">> {
   if (isLimited) return {};
-  const { Members } = await ask(context, "/skep/v1/raft/status");
+  const { Members } = await get(context, "/skep/v1/raft/status");
   const leader = Members.find(({ Role }) => Role === "leader");
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };
-}
-
-function ask<Path extends string>(
-  { api, signal }: CliContext,
-  path: KnownPath<"GET", Path>,
-  options: OptionsAt<"GET", Path> = {},
-): Promise<AnswerAt<"GET", Path>> {
-  return api().call<Path>(path, { ...options, signal, timeoutMs: TIMEOUT_MS });
 }

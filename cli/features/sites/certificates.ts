@@ -5,13 +5,12 @@ import type {
   AcmeSettings,
   AcmeStatus,
 } from "../../../shared/features/sites/certificate-report.ts";
-import { readInputFile } from "../../../shared/node/input-file.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
-import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, sayObject, warn, withOutput } from "../../context/context.ts";
+import { readFlagFile } from "../../flags/lookups-driver.ts";
 
 interface AcmeOptions extends OutputOptions {
   readonly email?: string;
@@ -103,19 +102,13 @@ function settingsOf(options: AcmeOptions): AcmeSettings {
   return {
     ...(email !== undefined && { Email: email }),
     ...(directory !== undefined && { Directory: DIRECTORIES.get(directory) ?? directory }),
-    ...(ca !== undefined && { CA: readText("--ca", ca) }),
+    ...(ca !== undefined && { CA: readFlagFile("--ca", ca).toString() }),
     ...(eabKid !== undefined && { BindingKeyID: eabKid }),
-    ...(eabKeyFile !== undefined && { BindingKey: readText("--eab-key-file", eabKeyFile).trim() }),
+    ...(eabKeyFile !== undefined && {
+      BindingKey: readFlagFile("--eab-key-file", eabKeyFile).toString().trim(),
+    }),
     ...(selfCheck !== undefined && { SelfCheck: selfCheck }),
   };
-}
-
-function readText(flag: string, file: string): string {
-  try {
-    return readInputFile(file).toString();
-  } catch (error) {
-    throw new CliError(EXIT.usage, `${flag}: cannot read ${file}: ${reasonOf(error)}`);
-  }
 }
 
 function accountText(status: AcmeStatus): string {

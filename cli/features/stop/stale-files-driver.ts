@@ -7,7 +7,9 @@ import { statSync } from "node:fs";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { StackFile } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { isLimited as hasLimitedLogin } from "../../api/is-limited.ts";
 import type { Facts } from "../../api/project-rules.ts";
@@ -22,10 +24,7 @@ import { configFilesOf, secretNameOf } from "../../project/paths/declared-config
 import { placePaths } from "../../project/paths/place-paths-driver.ts";
 import { type ResolvedProject, resolveProject } from "../../project/read/project-driver.ts";
 
-interface FileUse {
-  readonly kind: "secret" | "config";
-  readonly name: string;
-  readonly id: string;
+interface FileUse extends StackFile {
   readonly target: string;
 }
 
@@ -152,22 +151,11 @@ async function wasReplaced(
   return both.some(({ CreatedAt }) => stats.mtimeMs < Date.parse(CreatedAt));
 }
 
-function usesOf({ TaskTemplate }: ServiceSpec): readonly FileUse[] {
-  const { Secrets = [], Configs = [] } = TaskTemplate?.ContainerSpec ?? {};
-  const use = (kind: FileUse["kind"], name = "", id = "", target = ""): FileUse => ({
-    kind,
-    name,
-    id,
-    target,
-  });
-  return [
-    ...Secrets.map(({ SecretName, SecretID, File }) =>
-      use("secret", SecretName, SecretID, File?.Name),
-    ),
-    ...Configs.map(({ ConfigName, ConfigID, File }) =>
-      use("config", ConfigName, ConfigID, File?.Name),
-    ),
-  ];
+function usesOf(spec: ServiceSpec): readonly FileUse[] {
+  const { Secrets = [], Configs = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+  // `filesOf` has the same order.
+  const targets = [...Secrets, ...Configs].map(({ File }) => File?.Name);
+  return filesOf(spec).map((file, at) => ({ ...file, target: targets[at] ?? "" }));
 }
 
 function isAtSamePlace(a: FileUse, b: FileUse): boolean {

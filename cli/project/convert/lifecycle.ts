@@ -64,11 +64,7 @@ export function lifecycleOf(scope: ServiceScope): Part {
     RestartPolicy: restartOf(scope),
     Placement: placementOf(scope),
   });
-  return {
-    ...(service && { service }),
-    ...(task && { task }),
-    labels: { ...startTimeoutOf(scope), ...orderOf(scope) },
-  };
+  return { service, task, labels: { ...startTimeoutOf(scope), ...orderOf(scope) } };
 }
 
 /** True if the file lets the service have two tasks at once. */
@@ -167,7 +163,7 @@ function defaultRestartOf({
   return kept;
 }
 
-function isAwaited({ services = {} }: Project, name: string): boolean {
+export function isAwaited({ services = {} }: Pick<Project, "services">, name: string): boolean {
   return Object.values(services).some(
     ({ depends_on }) => conditionOf(depends_on?.[name] ?? {}) === "completed",
   );

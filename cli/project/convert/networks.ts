@@ -107,11 +107,7 @@ export function networksOf(scope: ServiceScope): Part {
       Options: someOf(service.dns_opt),
     }),
   });
-  return {
-    ...(container && { container }),
-    task: { Networks: attachmentsOf(scope) },
-    labels: addressesOf(scope),
-  };
+  return { container, task: { Networks: attachmentsOf(scope) }, labels: addressesOf(scope) };
 }
 
 function attachmentsOf(scope: ServiceScope): readonly NetworkAttachmentConfig[] {

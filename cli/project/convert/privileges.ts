@@ -27,7 +27,7 @@ export function privilegesOf(scope: ServiceScope): Part {
     CapabilityDrop: someOf(dropped.filter((name) => !added.includes(name))),
   });
   return {
-    ...(container && { container }),
+    container,
     labels: service.privileged === true ? { [LABELS.privileged.name]: "on" } : {},
     engine: {
       SecurityOpt: someOf(others),

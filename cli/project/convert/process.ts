@@ -40,7 +40,7 @@ export function processOf(scope: ServiceScope): Part {
     Options: service.logging?.options,
   });
   return {
-    ...(container && { container }),
+    container,
     ...(LogDriver && { task: { LogDriver } }),
     labels: {
       ...hooksLabel(LABELS.postStart.name, service.post_start),

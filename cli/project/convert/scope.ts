@@ -59,9 +59,9 @@ export interface ServiceScope extends Input {
 
 /** A share of one service's spec. */
 export interface Part {
-  readonly service?: Omit<ServiceSpec, "Name" | "Labels" | "TaskTemplate">;
-  readonly task?: Omit<TaskSpec, "ContainerSpec">;
-  readonly container?: ContainerSpec;
+  readonly service?: Omit<ServiceSpec, "Name" | "Labels" | "TaskTemplate"> | undefined;
+  readonly task?: Omit<TaskSpec, "ContainerSpec"> | undefined;
+  readonly container?: ContainerSpec | undefined;
   /** The labels that stand for fields. */
   readonly labels?: Labels;
   /** Entries of the label for the engine's options. */

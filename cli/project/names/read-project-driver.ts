@@ -92,21 +92,15 @@ export async function readWholeProject(
   const note = (text: string): void => {
     said = text;
   };
-  const config = (...profiles: readonly string[]): Promise<string> => {
+  const config = (profile: readonly string[]): Promise<string> => {
     said = "";
-    return runDocker({ ...context, note }, [
-      "compose",
-      ...flags,
-      ...profiles,
-      "config",
-      "--format=json",
-    ]);
+    const profiles = profile.flatMap((one) => ["--profile", one]);
+    const args = ["compose", ...flags, ...profiles, "config", "--format=json"];
+    return runDocker({ ...context, note }, args);
   };
   let printed: string;
   try {
-    printed = await withAllProfiles((profile) =>
-      config(...profile.flatMap((one) => ["--profile", one])),
-    );
+    printed = await withAllProfiles(config);
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;
     if (file.length === 0 && !hasFile()) return undefined;

@@ -9,6 +9,7 @@ import {
   MAX_FOLDER_BYTES,
   MAX_FOLDER_ENTRIES,
 } from "../../../shared/domain/volumes/packed-folders.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -164,7 +165,7 @@ async function contentsOf(
     } else throw new Obstacle(`${path} is a socket or a device`);
   };
   const addAll = async (folder: string): Promise<void> => {
-    const found = await readdir(folder).catch(orIfMissing([]));
+    const found = (await readdir(folder).catch(unlessMissing)) ?? [];
     const towardsWritten = written
       .filter((path) => isInFolder(path, folder))
       .map((path) => relative(folder, path).split("/")[0] ?? "");
@@ -178,13 +179,6 @@ async function contentsOf(
   /** Only a folder on the way to a written one may be missing. */
   function lstatIfThere(path: string): Promise<Stats | undefined> {
     const isOnTheWay = written.some((one) => isInFolder(one, path));
-    return isOnTheWay ? lstat(path).catch(orIfMissing(undefined)) : lstat(path);
+    return isOnTheWay ? lstat(path).catch(unlessMissing) : lstat(path);
   }
-}
-
-function orIfMissing<Value>(value: Value): (error: NodeJS.ErrnoException) => Value {
-  return (error) => {
-    if (error.code === "ENOENT") return value;
-    throw error;
-  };
 }

@@ -139,7 +139,7 @@ function checkSize(path: string): boolean {
   throw new CliError(EXIT.failed, new FileTooLarge(shownPath(path)).message);
 }
 
-function shownPath(path: string): string {
+export function shownPath(path: string): string {
   if (path === STDIN) return "standard input";
   const near = relative(process.cwd(), path);
   return near.startsWith("..") ? path : near;

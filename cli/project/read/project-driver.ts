@@ -1,7 +1,7 @@
 /** Has `docker compose` resolve a project, and reads the files and variables that it names. */
 
 import { existsSync, statSync } from "node:fs";
-import { delimiter, dirname, join, relative, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { FileTooLarge, readInputFile, readInputText } from "../../../shared/node/input-file.ts";
@@ -17,7 +17,7 @@ import { withLiteralValues } from "../variables/uses.ts";
 import { readValues, type ValuesSource } from "../variables/values-driver.ts";
 import { withIncludedVariables } from "./includes-driver.ts";
 import { labelSecretsIn, withLabelSecrets, withoutBuildSecrets } from "./label-secrets.ts";
-import { checkLimits } from "./limits-driver.ts";
+import { checkLimits, shownPath } from "./limits-driver.ts";
 import type { Source } from "./lines.ts";
 import { dependsOnVersion, evenedOut, type Probed, parsePrinted, probeFor } from "./printed.ts";
 import {
@@ -277,6 +277,5 @@ function fileFact(path: string): FileFact {
 function sourceOf(path: string, input: string | undefined): readonly Source[] {
   if (path === STDIN) return [{ name: "stdin", text: input ?? "" }];
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return [];
-  const near = relative(process.cwd(), path);
-  return [{ name: near.startsWith("..") ? path : near, text: readInputFile(path).toString() }];
+  return [{ name: shownPath(path), text: readInputFile(path).toString() }];
 }

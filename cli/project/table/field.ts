@@ -60,7 +60,7 @@ function remarkOnUnknown(name: string, fields: Fields): Omit<Remark, "path"> {
 }
 
 /** Compose prints some fields that the file does not have. */
-function isUnset(value: unknown): boolean {
+export function isUnset(value: unknown): boolean {
   if (value === undefined || value === null) return true;
   return typeof value === "object" && Object.keys(value).length === 0;
 }

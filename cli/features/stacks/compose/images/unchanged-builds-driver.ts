@@ -4,9 +4,10 @@
  * so an edit during the build makes the next deploy build again.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
+import { readOrEmpty } from "../../../../../shared/node/optional-files.ts";
 import { configFolder } from "../../../../connection/docker-context.ts";
 import type { Comparison, EngineImage, Recipe } from "../../../../project/build-driver.ts";
 import { ifUnreadable, readDockerfile } from "../../../../project/build-sources-driver.ts";
@@ -62,7 +63,8 @@ export function comparerOf(
     const inputs = readPaths && (await readInputs(surroundings, recipe));
     if (readPaths === undefined || inputs === undefined) return undefined;
     const file = join(cacheFolder(env), "builds", digestOf(recipe.name, [cluster, project.name]));
-    const [ofFiles, ofAll] = readRecord(file);
+    // A record that is missing or torn equals no inputs.
+    const [ofFiles, ofAll] = readOrEmpty(file).split(" ");
     const present = await recipe.present;
     // A registry is slow and counts its requests, so it is asked only where all else is the same.
     const isSame = present !== undefined && ofFiles === digestOf(present.Id, inputs.digest);
@@ -157,15 +159,6 @@ async function registryDigests(
 ): Promise<ReadonlyMap<string, string | undefined>> {
   const asked = remoteBases(inputs, built).map(async (name) => [name, await ask(name)] as const);
   return new Map(await Promise.all(asked));
-}
-
-/** A record that is missing or torn equals no inputs. */
-function readRecord(file: string): readonly string[] {
-  try {
-    return readFileSync(file, "utf8").split(" ");
-  } catch (error) {
-    return ifUnreadable(error as NodeJS.ErrnoException) ?? [];
-  }
 }
 
 /** A home folder may be read-only, as in a CI job. Each deploy then builds. */

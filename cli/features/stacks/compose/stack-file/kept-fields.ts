@@ -1,4 +1,6 @@
 /** The fields of a Compose file that `docker stack deploy` takes, as in its schema 3.13. */
+import { isUnset } from "../../../../project/table/field.ts";
+
 export type KeptFields = Readonly<Record<string, unknown>>;
 
 /**
@@ -75,7 +77,7 @@ export const KEPT: Readonly<Record<Kind, Rules>> = {
 
 /** Drops empty values too, because Compose prints what was never set. */
 export function keep(value: unknown, rule: Rule, at: string, lacks: string[]): unknown {
-  if (isEmpty(value) || rule === "none") return undefined;
+  if (isUnset(value) || rule === "none") return undefined;
   if (rule === "all") return value;
   if (rule === "number") return Number(value);
   if (rule === "octal") return typeof value === "string" ? Number.parseInt(value, 8) : value;
@@ -87,12 +89,7 @@ export function keep(value: unknown, rule: Rule, at: string, lacks: string[]): u
     // A network without options is still a network.
     if (any !== undefined) kept[name] = keep(inner, any, path, lacks) ?? null;
     else if (own !== undefined) kept[name] = keep(inner, own, path, lacks);
-    else if (!isEmpty(inner) && !name.startsWith("x-")) lacks.push(path);
+    else if (!isUnset(inner) && !name.startsWith("x-")) lacks.push(path);
   }
   return Object.values(kept).every((one) => one === undefined) ? undefined : kept;
-}
-
-function isEmpty(value: unknown): boolean {
-  if (value === undefined || value === null) return true;
-  return typeof value === "object" && Object.keys(value).length === 0;
 }

@@ -5,7 +5,8 @@ import {
   isUnknownLabel,
   unknownLabelWarning,
 } from "../../../../../shared/domain/labels/unknown-labels.ts";
-import { conditionOf } from "../../../../project/convert/lifecycle.ts";
+import { conditionOf, isAwaited } from "../../../../project/convert/lifecycle.ts";
+import type { Project } from "../../../../project/read/model.ts";
 import { KEPT, type KeptFields, keep } from "./kept-fields.ts";
 
 export interface StackFile {
@@ -14,10 +15,12 @@ export interface StackFile {
   readonly lacks: readonly string[];
 }
 
-export function toStackFile(stack: string, config: KeptFields): StackFile {
+export function toStackFile(
+  stack: string,
+  config: KeptFields & Pick<Project, "services">,
+): StackFile {
   const lacks: string[] = [];
   const services = fieldsOf(config["services"]);
-  const awaited = completedServices(services);
   const converted = Object.entries(services).map(([name, given]) => {
     const service = fieldsOf(given);
     const image = service["image"] ?? `${stack}-${name}`;
@@ -26,7 +29,7 @@ export function toStackFile(stack: string, config: KeptFields): StackFile {
       image,
       ports: listOf(service["ports"]).flatMap((port) => portOf(name, fieldsOf(port), lacks)),
       extra_hosts: listOf(service["extra_hosts"]).map((host) => String(host).replace("=", ":")),
-      deploy: deployOf(service, services, awaited.has(name)),
+      deploy: deployOf(service, services, isAwaited(config, name)),
     };
     lacks.push(...droppedFields(service).map((field) => `${name}.${field}`));
     return [name, keep(whole, KEPT.service, name, lacks)];
@@ -126,15 +129,6 @@ function afterOf(dependencies: KeptFields, services: KeptFields): string {
     .filter(([name]) => services[name] !== undefined)
     .map(([name, given]) => `${name}:${conditionOf(fieldsOf(given))}`)
     .join(",");
-}
-
-function completedServices(services: KeptFields): ReadonlySet<string> {
-  const all = Object.values(services).flatMap((service) =>
-    Object.entries(fieldsOf(fieldsOf(service)["depends_on"])),
-  );
-  return new Set(
-    all.flatMap(([name, one]) => (conditionOf(fieldsOf(one)) === "completed" ? [name] : [])),
-  );
 }
 
 function fieldsOf(value: unknown): KeptFields {
