@@ -7,8 +7,8 @@ import {
   type Consequence,
   type Evidence,
   type Notice,
+  PROBLEM_KINDS,
   type Problem,
-  type ProblemKind,
   SEVERITIES,
   type Subject,
   withAlternatives,
@@ -53,49 +53,10 @@ const MAX_SUBJECTS = 100;
 const MAX_CONSEQUENCES = 12;
 const MAX_ENDED = 30;
 
-/** A cause comes before what it may have caused. */
-const ORDER: readonly ProblemKind[] = [
-  "quorum",
-  "lost-node",
-  "reboot",
-  "second-cluster",
-  "differing-states",
-  "failing-disk",
-  "stalled-writes",
-  "engine",
-  "disk",
-  "lost-rules",
-  "network",
-  "edge",
-  "frozen-tasks",
-  "crash-loop",
-  "rejected-tasks",
-  "left-data",
-  "waiting-volume",
-  "waiting-tasks",
-  "update",
-  "failing-check",
-  "missing-replicas",
-  "unreachable-site",
-  "failing-site",
-  "closed-ports",
-  "failing-loop",
-  "no-evidence",
-  "certificate",
-  "failed-job",
-  "failed-backup",
-  "restore-on-loss",
-  "notifications",
-  "waiting-logins",
-  "access-port",
-  "full-audit",
-  "mixed-versions",
-];
-
 function compareProblems(a: Finding | Problem, b: Finding | Problem): number {
   return (
     SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
-    ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) ||
+    PROBLEM_KINDS.indexOf(a.kind) - PROBLEM_KINDS.indexOf(b.kind) ||
     a.startedMs - b.startedMs ||
     (a.title < b.title ? -1 : 1)
   );
