@@ -2,6 +2,7 @@
 
 import type { Filters } from "../../shared/node/docker-query.ts";
 import type { SwarmEvent } from "../api/event.ts";
+import { allLabels, anyExact } from "./list-filters.ts";
 
 /** Swarm's events never match these. */
 const LOCAL_FILTERS = ["container", "image", "plugin", "daemon"] as const;
@@ -9,13 +10,12 @@ const OBJECT_FILTERS = ["node", "service", "network", "secret", "config", "volum
 
 export function eventMatches(filters: Filters, event: SwarmEvent): boolean {
   if (LOCAL_FILTERS.some((name) => filters.has(name))) return false;
-  const has = (name: string, value: string): boolean => filters.get(name)?.includes(value) ?? true;
   return (
-    has("scope", "swarm") &&
-    has("type", event.type) &&
-    has("event", event.action) &&
+    anyExact(filters, "scope", "swarm") &&
+    anyExact(filters, "type", event.type) &&
+    anyExact(filters, "event", event.action) &&
     OBJECT_FILTERS.every((kind) => objectMatches(filters, kind, event)) &&
-    labelsMatch(filters, event)
+    allLabels(filters, "label", event.attributes)
   );
 }
 
@@ -29,15 +29,6 @@ function objectMatches(
   if (event.type !== kind) return false;
   const name = event.attributes["name"];
   return wanted.some((value) => value === name || (value !== "" && event.id.startsWith(value)));
-}
-
-function labelsMatch(filters: Filters, event: SwarmEvent): boolean {
-  return (filters.get("label") ?? []).every((wanted) => {
-    const equals = wanted.indexOf("=");
-    const key = equals < 0 ? wanted : wanted.slice(0, equals);
-    if (!Object.hasOwn(event.attributes, key)) return false;
-    return equals < 0 || event.attributes[key] === wanted.slice(equals + 1);
-  });
 }
 
 /** Nanoseconds are text, because they exceed a number's precision. */

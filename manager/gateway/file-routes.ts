@@ -15,45 +15,36 @@ import {
   read,
   write,
 } from "../api/route.ts";
-import type { FileKind } from "../control/file-versions.ts";
+import { FILE_KINDS, type FileKind } from "../control/file-versions.ts";
 import { CONFIG_FILTERS, fileMatches, SECRET_FILTERS } from "./list-filters.ts";
 import { renderConfig, renderSecret } from "./render-file.ts";
 
 function idIn(kind: FileKind, request: ApiRequest, ports: GatewayPorts): Promise<string> {
-  return read(ports, request.signal, (tx) =>
-    kind === "secret"
-      ? lookUp(tx, "secret", idOf(request)).id
-      : lookUp(tx, "config", idOf(request)).id,
-  );
+  return read(ports, request.signal, (tx) => lookUp(tx, kind, idOf(request)).id);
 }
 
 function isNewest({ replacedBy }: Secret | Config): boolean {
   return replacedBy === undefined;
 }
 
-const listSecrets: Handler = (request, ports) => {
-  const filters = filtersOf(request.query, SECRET_FILTERS);
-  return read(ports, request.signal, (tx) =>
-    json(
-      [...tx.all("secret")].filter((s) => isNewest(s) && fileMatches(filters, s)).map(renderSecret),
-    ),
-  );
-};
+function render(kind: FileKind, file: Secret | Config): object {
+  return kind === "secret" ? renderSecret(file as Secret) : renderConfig(file as Config);
+}
 
-const listConfigs: Handler = (request, ports) => {
-  const filters = filtersOf(request.query, CONFIG_FILTERS);
-  return read(ports, request.signal, (tx) =>
-    json(
-      [...tx.all("config")].filter((c) => isNewest(c) && fileMatches(filters, c)).map(renderConfig),
-    ),
-  );
-};
+function list(kind: FileKind): Handler {
+  return (request, ports) => {
+    const filters = filtersOf(request.query, kind === "secret" ? SECRET_FILTERS : CONFIG_FILTERS);
+    return read(ports, request.signal, (tx) => {
+      const files = [...tx.all(kind)].filter((one) => isNewest(one) && fileMatches(filters, one));
+      return json(files.map((file) => render(kind, file)));
+    });
+  };
+}
 
-const inspectSecret: Handler = (request, ports) =>
-  read(ports, request.signal, (tx) => json(renderSecret(lookUp(tx, "secret", idOf(request)))));
-
-const inspectConfig: Handler = (request, ports) =>
-  read(ports, request.signal, (tx) => json(renderConfig(lookUp(tx, "config", idOf(request)))));
+function inspect(kind: FileKind): Handler {
+  return (request, ports) =>
+    read(ports, request.signal, (tx) => json(render(kind, lookUp(tx, kind, idOf(request)))));
+}
 
 function create(kind: FileKind): Handler {
   return async (request, ports) => {
@@ -92,69 +83,36 @@ function remove(kind: FileKind): Handler {
   };
 }
 
-const WITH_DATA = { replaceData: true };
-
-export const FILE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "/secrets", access: "read", handler: listSecrets, plan: true },
-  { method: "GET", path: "/secrets/:id", access: "read", handler: inspectSecret, plan: true },
+export const FILE_ROUTES: readonly Route[] = FILE_KINDS.flatMap((kind): Route[] => [
+  { method: "GET", path: `/${kind}s`, access: "read", handler: list(kind), plan: true },
+  { method: "GET", path: `/${kind}s/:id`, access: "read", handler: inspect(kind), plan: true },
   {
     method: "POST",
-    path: "/secrets/create",
+    path: `/${kind}s/create`,
     access: "deploy",
-    handler: create("secret"),
+    handler: create(kind),
     plan: true,
   },
   {
     method: "POST",
-    path: "/secrets/:id/update",
+    path: `/${kind}s/:id/update`,
     access: "deploy",
-    handler: update("secret"),
+    handler: update(kind),
     plan: true,
   },
   {
     method: "DELETE",
-    path: "/secrets/:id",
+    path: `/${kind}s/:id`,
     access: "deploy",
-    handler: remove("secret"),
+    handler: remove(kind),
     plan: true,
   },
   {
     method: "POST",
-    path: "/skep/v1/secrets/:id/update",
+    path: `/skep/v1/${kind}s/:id/update`,
     access: "deploy",
-    handler: update("secret", WITH_DATA),
+    handler: update(kind, { replaceData: true }),
     plan: true,
-    about: "Takes Docker's update, which may have new `Data` here (`skep secret set`).",
+    about: `Takes Docker's update, which may have new \`Data\` here (\`skep ${kind} set\`).`,
   },
-  { method: "GET", path: "/configs", access: "read", handler: listConfigs, plan: true },
-  { method: "GET", path: "/configs/:id", access: "read", handler: inspectConfig, plan: true },
-  {
-    method: "POST",
-    path: "/configs/create",
-    access: "deploy",
-    handler: create("config"),
-    plan: true,
-  },
-  {
-    method: "POST",
-    path: "/configs/:id/update",
-    access: "deploy",
-    handler: update("config"),
-    plan: true,
-  },
-  {
-    method: "DELETE",
-    path: "/configs/:id",
-    access: "deploy",
-    handler: remove("config"),
-    plan: true,
-  },
-  {
-    method: "POST",
-    path: "/skep/v1/configs/:id/update",
-    access: "deploy",
-    handler: update("config", WITH_DATA),
-    plan: true,
-    about: "Takes Docker's update, which may have new `Data` here (`skep config set`).",
-  },
-];
+]);

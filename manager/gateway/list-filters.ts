@@ -8,6 +8,7 @@ import { isNetworkAttachment } from "../../shared/domain/tasks/task-networks.ts"
 import { toSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import { type Filters, refuse } from "../../shared/node/docker-query.ts";
 import { hasAllLabels } from "../../shared/node/prune-filter.ts";
+import { modeOf } from "../orchestrator/policy.ts";
 
 export const NODE_FILTERS = ["id", "name", "label", "node.label", "membership", "role"] as const;
 export const SERVICE_FILTERS = ["id", "name", "label", "mode", "runtime"] as const;
@@ -69,13 +70,6 @@ export function nodeMatches(filters: Filters, node: Node): boolean {
   );
 }
 
-export function modeName(service: Service): string {
-  const mode = service.spec.Mode;
-  if (mode?.Global !== undefined) return "global";
-  if (mode?.ReplicatedJob !== undefined) return "replicated-job";
-  return mode?.GlobalJob !== undefined ? "global-job" : "replicated";
-}
-
 export function checkServiceFilters(filters: Filters): void {
   checkValues(filters, "mode", ["replicated", "global", "replicated-job", "global-job"]);
 }
@@ -95,7 +89,7 @@ export function serviceMatches(filters: Filters, service: Service): boolean {
     anyPrefix(filters, "id", service.id) &&
     anyPrefix(filters, "name", service.spec.Name ?? "") &&
     allLabels(filters, "label", toSharedHomeLabel(service.spec).Labels) &&
-    anyWord(filters, "mode", modeName(service)) &&
+    anyWord(filters, "mode", modeOf(service.spec)) &&
     runsContainers(filters)
   );
 }

@@ -70,9 +70,3 @@ export function renderSwarmSpec(spec: SwarmSpec): SwarmSpec {
     EncryptionConfig: { AutoLockManagers: false, ...spec.EncryptionConfig },
   };
 }
-
-/** `SWMKEY-1-` and the key, or "". */
-export function renderUnlockKey(cluster: Cluster): object {
-  const key = cluster.unlockKey.toBase64().replace(/=+$/, "");
-  return { UnlockKey: key === "" ? "" : `SWMKEY-1-${key}` };
-}

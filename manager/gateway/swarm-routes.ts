@@ -2,6 +2,7 @@
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { formatUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import { updateRequest } from "../api/requests.ts";
@@ -23,7 +24,7 @@ import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
 import { policyWarnings } from "../volumes/warnings.ts";
 import { checkNodeFilters, NODE_FILTERS, nodeMatches } from "./list-filters.ts";
 import { renderNode } from "./render-node.ts";
-import { renderClusterInfo, renderSwarm, renderUnlockKey, signerOf } from "./render-swarm.ts";
+import { renderClusterInfo, renderSwarm, signerOf } from "./render-swarm.ts";
 import { taskLimitWarnings } from "./task-limit-routes.ts";
 
 const inspectSwarm: Handler = (request, ports) =>
@@ -53,7 +54,9 @@ const updateSwarm: Handler = async (request, ports) => {
 };
 
 const unlockKey: Handler = (request, ports) =>
-  read(ports, request.signal, (tx) => json(renderUnlockKey(onlyCluster(tx))));
+  read(ports, request.signal, (tx) =>
+    json({ UnlockKey: formatUnlockKey(onlyCluster(tx).unlockKey) }),
+  );
 
 /** Without a swarm, skepd answers itself. */
 const alreadyInSwarm: Handler = async () => {
