@@ -13,6 +13,7 @@ import {
 import { TlsIdentity } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { bareHost } from "../../shared/util/host-port.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import { createFirstCluster, type FirstCluster } from "../ca/bootstrap.ts";
@@ -41,7 +42,7 @@ export async function establishIdentity(
   const { how } = start;
   if (how.kind === "join" || how.kind === "restart") return readIdentity(start);
   const { stateDir, advertiseAddr } = start;
-  const addr = hostOf(advertiseAddr);
+  const addr = bareHost(advertiseAddr);
   const first =
     how.kind === "init"
       ? await createFirstCluster({ ...how, addr }, clock.now(), rng)
@@ -86,10 +87,4 @@ function identityOf(
   }
   const { nodeId, clusterId } = self;
   return { tls, pair, rootPem, nodeId, clusterId, unlockKey, first };
-}
-
-/** Accepts host:port and [v6]:port. */
-function hostOf(addr: string): string {
-  const colon = addr.lastIndexOf(":");
-  return (colon < 0 ? addr : addr.slice(0, colon)).replace(/^\[|\]$/g, "");
 }

@@ -55,21 +55,6 @@ export interface ManagerOptions {
   readonly startConsensus: (options: ConsensusOptions) => Promise<RunningConsensus>;
 }
 
-export interface RunningManager {
-  readonly nodeId: NodeId;
-  readonly clusterId: ClusterId;
-  readonly stopped: Promise<ManagerEnd>;
-  /** Resolves when the API can answer, or with the new cluster for which it must not. */
-  whenReadable(signal: AbortSignal): Promise<Successor | undefined>;
-  /** Signs a certificate for this node, without a quorum. */
-  certify(csrPem: string): Promise<string>;
-  onStatus(listener: (status: ManagerStatus) => void): void;
-  reloadCertificate(): Promise<void>;
-  /** The certificate on disk is encrypted with this key. An empty key means no encryption. */
-  sealed(unlockKey: string): void;
-  stop(): Promise<void>;
-}
-
 export type ManagerEnd = StopCause | { readonly kind: "superseded"; readonly by: Successor };
 
 const POLL_MS = 10;
@@ -78,7 +63,7 @@ const SETTLE_MS = 15_000;
 
 export type ManagerStatus = Omit<Extract<FromManager, { kind: "status" }>, "kind">;
 
-export async function startManager(options: ManagerOptions): Promise<RunningManager> {
+export async function startManager(options: ManagerOptions): Promise<Manager> {
   const identity = await establishIdentity(options.start, options.clock, options.rng);
   // skepd gets the key first, because it needs the key to read the new certificate.
   const { kind } = options.start.how;
@@ -88,7 +73,7 @@ export async function startManager(options: ManagerOptions): Promise<RunningMana
   return manager;
 }
 
-class Manager implements RunningManager {
+export class Manager {
   readonly nodeId: NodeId;
   readonly clusterId: ClusterId;
   readonly #options: ManagerOptions;
@@ -282,6 +267,7 @@ class Manager implements RunningManager {
     });
   }
 
+  /** Resolves when the API can answer, or with the new cluster for which it must not. */
   async whenReadable(signal: AbortSignal): Promise<Successor | undefined> {
     while (this.#store.view(theCluster) === undefined) await setTimeout(POLL_MS, 0, { signal });
     const isSettled = (): boolean =>
@@ -306,6 +292,7 @@ class Manager implements RunningManager {
     );
   }
 
+  /** Signs a certificate for this node, without a quorum. */
   async certify(csrPem: string): Promise<string> {
     const request = { nodeId: this.nodeId, csrPem, now: this.#options.clock.now() };
     return await this.#store.view((tx) => certifySelf(tx, request));
@@ -339,6 +326,7 @@ class Manager implements RunningManager {
     this.#backups?.onError(tell);
   }
 
+  /** The certificate on disk is encrypted with this key. An empty key means no encryption. */
   sealed(unlockKey: string): void {
     this.#sealed?.(unlockKey === "" ? new Uint8Array() : parseUnlockKey(unlockKey));
   }

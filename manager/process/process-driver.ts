@@ -20,14 +20,14 @@ import { RemovedError } from "../raft/host/host-consensus.ts";
 import { StateLockedError } from "../raft/log/keyring.ts";
 import { HandOver, tellParent } from "../task-streams/hand-over-driver.ts";
 import { LockedError } from "./identity-driver.ts";
-import { type RunningManager, startManager } from "./manager-driver.ts";
+import { type Manager, startManager } from "./manager-driver.ts";
 
 const STOP_TIMEOUT_MS = 15_000;
 /** Enough to fetch a large snapshot. */
 const READABLE_TIMEOUT_MS = 120_000;
 
 const handOver = new HandOver(tellParent);
-let running: RunningManager | undefined;
+let running: Manager | undefined;
 /** The certificate read during start-up may be old. */
 let renewedDuringStart = false;
 let stopping = false;

@@ -3,6 +3,7 @@
  * unknown fields are kept.
  */
 
+import { cached } from "./cached.ts";
 import type { ErrorReason } from "./error-reason.ts";
 import { ClusterError, type ErrorCode, messageOf } from "./errors.ts";
 
@@ -152,6 +153,13 @@ export function conform<Value>(value: unknown, shape: Shape<Value>, path: string
   return conformAt(value, shape, path, 0) as Value;
 }
 
+/** Refuses a field that the shape lacks. A misspelled one could leave a login with more rights. */
+export function onlyKnown<Given extends object>(given: Given, fields: Fields): Given {
+  const unknown = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
+  if (unknown === undefined) return given;
+  return refuse(show(unknown), `expected one of ${Object.keys(fields).join(", ")}`);
+}
+
 function conformAt(value: unknown, shape: Shape, path: string, depth: number): unknown {
   if (depth > MAX_DEPTH) refuse(path, `expected at most ${MAX_DEPTH} levels of nesting`);
   switch (shape.kind) {
@@ -271,12 +279,8 @@ const lower = (name: string): string => name.toLowerCase();
 const namesByFields = new WeakMap<Fields, ReadonlyMap<string, string>>();
 
 function namesOf(fields: Fields): ReadonlyMap<string, string> {
-  let names = namesByFields.get(fields);
-  if (names === undefined) {
-    names = new Map(Object.keys(fields).map((name) => [lower(name), name]));
-    namesByFields.set(fields, names);
-  }
-  return names;
+  const byLowerCase = () => new Map(Object.keys(fields).map((name) => [lower(name), name]));
+  return cached(namesByFields, fields, byLowerCase);
 }
 
 function conformAnything(value: unknown, path: string, depth: number): unknown {

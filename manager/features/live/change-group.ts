@@ -8,10 +8,9 @@ type Table = keyof LiveTables;
 export class ChangeGroup {
   #set: Record<Table, Map<string, AnyPatch>> = emptyTables(() => new Map());
   #removed: Record<Table, Set<string>> = emptyTables(() => new Set());
-  #isEmpty = true;
 
   get isEmpty(): boolean {
-    return this.#isEmpty;
+    return LIVE_TABLES.every((table) => this.#set[table].size + this.#removed[table].size === 0);
   }
 
   add({ set = {}, removed = {} }: LiveChanges): void {
@@ -19,12 +18,10 @@ export class ChangeGroup {
       const patches = this.#set[table];
       for (const patch of set[table] ?? []) {
         patches.set(patch.id, { ...patches.get(patch.id), ...patch });
-        this.#isEmpty = false;
       }
       for (const id of removed[table] ?? []) {
         patches.delete(id);
         this.#removed[table].add(id);
-        this.#isEmpty = false;
       }
     }
   }
@@ -38,7 +35,6 @@ export class ChangeGroup {
     }
     this.#set = emptyTables(() => new Map());
     this.#removed = emptyTables(() => new Set());
-    this.#isEmpty = true;
     return {
       ...(Object.keys(set).length > 0 && { set }),
       ...(Object.keys(removed).length > 0 && { removed }),

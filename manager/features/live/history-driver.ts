@@ -20,6 +20,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type { StateLine, TimelineEvent } from "../../../shared/features/live/protocol.ts";
+import { unlessMissing } from "../../../shared/node/optional-files.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import type { Ciphers } from "../../raft/log/cipher.ts";
 import type { KeptProblems } from "../problems/source.ts";
@@ -361,18 +362,14 @@ export class History {
     try {
       return readFileSync(join(this.#options.folder, file));
     } catch (error) {
-      return emptyIfMissing(error);
+      return unlessMissing(error) ?? Buffer.alloc(0);
     }
   }
 
-  #readLater(file: string): Promise<Buffer> {
-    return readFile(join(this.#options.folder, file)).catch(emptyIfMissing);
+  async #readLater(file: string): Promise<Buffer> {
+    const bytes = await readFile(join(this.#options.folder, file)).catch(unlessMissing);
+    return bytes ?? Buffer.alloc(0);
   }
-}
-
-function emptyIfMissing(error: unknown): Buffer {
-  if ((error as NodeJS.ErrnoException).code === "ENOENT") return Buffer.alloc(0);
-  throw error;
 }
 
 function encodeJson(value: object): Buffer {

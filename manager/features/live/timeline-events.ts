@@ -15,6 +15,7 @@ import type {
 } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { counted } from "../../checks/wording.ts";
 import { mayNameOthers } from "../access/reads/own-reasons.ts";
 
 /** The task has the whole message. */
@@ -80,7 +81,8 @@ function deploy(service: LiveService, what: string, group: string): What {
 
 function ofService(before: LiveService | undefined, after: LiveService): readonly What[] {
   if (before === undefined) {
-    const size = after.replicas === undefined ? "on every node" : `with ${tasks(after.replicas)}`;
+    const size =
+      after.replicas === undefined ? "on every node" : `with ${counted(after.replicas, "task")}`;
     return [deploy(after, `was created: ${after.image} ${size}`, "created")];
   }
   const found: What[] = [];
@@ -88,7 +90,7 @@ function ofService(before: LiveService | undefined, after: LiveService): readonl
   if (update !== undefined) found.push(...ofUpdate(before, after, update));
   if (before.replicas !== after.replicas && after.replicas !== undefined) {
     const from = before.replicas === undefined ? "" : ` from ${before.replicas}`;
-    found.push(deploy(after, `was scaled${from} to ${tasks(after.replicas)}`, "scaled"));
+    found.push(deploy(after, `was scaled${from} to ${counted(after.replicas, "task")}`, "scaled"));
   }
   return found;
 }
@@ -108,10 +110,6 @@ function withNote(
     return [{ ...updated, deploy: note }, ...found];
   }
   return [{ ...first, deploy: note }, ...others];
-}
-
-function tasks(count: number): string {
-  return count === 1 ? "1 task" : `${count} tasks`;
 }
 
 const UPDATES: Readonly<Record<LiveUpdate["state"], string>> = {

@@ -14,6 +14,7 @@ import {
   choice,
   conform,
   object,
+  onlyKnown,
   refuse,
   show,
   string,
@@ -42,11 +43,7 @@ const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const MAX_RECEIVERS = 16;
 
 export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
-  const settings = conform(document, SETTINGS, "");
-  const unknown = Object.keys(settings).find((name) => !Object.hasOwn(SETTINGS.fields, name));
-  if (unknown !== undefined) {
-    refuse(show(unknown), `expected one of ${Object.keys(SETTINGS.fields).join(", ")}`);
-  }
+  const settings = onlyKnown(conform(document, SETTINGS, ""), SETTINGS.fields);
   const { Name, Severity = "warning", Deploys = false, Logs = false, CA } = settings;
   const url = parseUrl(settings.URL ?? "");
   const isHeartbeat = settings.Heartbeat === true;

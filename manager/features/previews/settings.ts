@@ -22,6 +22,7 @@ import {
   integer,
   list,
   object,
+  onlyKnown,
   refuse,
   show,
   string,
@@ -31,7 +32,7 @@ import type { AnsweringAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { isPreview, isStaying, previewsIn, requireSettings } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { changed, onlyKnown } from "../access/logins/settings.ts";
+import { changed } from "../access/logins/settings.ts";
 import { ownCertificateOf } from "../sites/certificates/own-certificate.ts";
 import { passwordsIn } from "../sites/rules/in-force.ts";
 import { hasMembers } from "../stacks/members.ts";

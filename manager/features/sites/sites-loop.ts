@@ -49,8 +49,8 @@ class Edges implements EdgeReports {
   readonly #listeners = new Set<(nodeId: NodeId) => void>();
   /** Holds the nodes that have orders, with the time of their first ones. */
   #since = new Map<NodeId, Instant>();
-  /** The edges share their rows, except that older ones lack the protected sites. */
-  #tables: readonly Rows<SitesOrder>[] = [];
+  /** All edges get the same rows. */
+  #rows: Rows<SitesOrder> | undefined;
   readonly #requests = new RequestCounter();
 
   constructor({ clock, topics }: ActingPorts) {
@@ -63,7 +63,7 @@ class Edges implements EdgeReports {
   order(orders: ReadonlyMap<NodeId, Rows<SitesOrder>>): void {
     const [before, now] = [this.#since, this.#clock.now()];
     this.#since = new Map([...orders.keys()].map((id) => [id, before.get(id) ?? now]));
-    this.#tables = [...new Set(orders.values())];
+    [this.#rows] = orders.values();
     this.#topic.order(orders);
     for (const id of before.keys()) if (!orders.has(id)) this.#tell(id);
   }
@@ -86,9 +86,10 @@ class Edges implements EdgeReports {
   }
 
   countRequests(): RequestTotals | undefined {
-    if (this.#tables.length === 0) return undefined;
-    const rows = this.#tables.flatMap((table) => [...table.values()]);
-    const sites = [...new Set(rows.flatMap((row) => (row.kind === "settings" ? [] : row.id)))];
+    if (this.#rows === undefined) return undefined;
+    const sites = [...this.#rows.values()].flatMap((row) =>
+      row.kind === "settings" ? [] : row.id,
+    );
     const edges = new Map([...this.#since.keys()].map((id) => [id, this.#topic.reportsOf(id)]));
     return this.#requests.count(sites, edges, this.#clock.now());
   }

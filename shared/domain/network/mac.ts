@@ -4,10 +4,10 @@
  */
 
 import { fnv1a } from "../../util/fnv.ts";
+import type { Branded } from "../../util/ids.ts";
 
-declare const brand: unique symbol;
 /** Six bytes in lower-case hex, with colons. */
-export type MacAddress = string & { readonly [brand]: "MacAddress" };
+export type MacAddress = Branded<string, "MacAddress">;
 
 export function parseMac(text: string): MacAddress | undefined {
   return /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/.test(text) ? (text as MacAddress) : undefined;

@@ -1,9 +1,9 @@
 /** Networks in CIDR form. */
+import type { Branded } from "../../util/ids.ts";
 import { formatCidr, networkOf, parseCidr } from "../../util/ip.ts";
 
-declare const brand: unique symbol;
 /** Without host bits: equal networks are equal strings. */
-export type IpSubnet = string & { readonly [brand]: "IpSubnet" };
+export type IpSubnet = Branded<string, "IpSubnet">;
 
 export function parseSubnet(text: string): IpSubnet | undefined {
   const network = parseCidr(text);

@@ -1,7 +1,5 @@
 /** Only parsers create these types, so unchecked input never reaches a network rule. */
-
-declare const brand: unique symbol;
-type Branded<Base, Name extends string> = Base & { readonly [brand]: Name };
+import type { Branded } from "../../util/ids.ts";
 
 export const PROTOCOLS = ["tcp", "udp", "sctp"] as const;
 export type Protocol = (typeof PROTOCOLS)[number];

@@ -49,13 +49,7 @@ function parseDigits(part: string, digits: string, length: number, bytes: number
   if (!/^[0-9a-z]+$/.test(digits)) throw invalidToken(`its ${part} has characters not in 0-9a-z`);
   const value = fromBase36(digits);
   if (value >= 1n << BigInt(8 * bytes)) throw invalidToken(`its ${part} is out of range`);
-  const out = new Uint8Array(bytes);
-  let rest = value;
-  for (let i = bytes - 1; i >= 0; i--) {
-    out[i] = Number(rest & 0xffn);
-    rest >>= 8n;
-  }
-  return out;
+  return Uint8Array.fromHex(value.toString(16).padStart(2 * bytes, "0"));
 }
 
 function invalidToken(why: string): ClusterError {
@@ -65,9 +59,7 @@ function invalidToken(why: string): ClusterError {
 }
 
 function toBase36(bytes: Uint8Array): string {
-  let value = 0n;
-  for (const byte of bytes) value = (value << 8n) | BigInt(byte);
-  return value.toString(36);
+  return BigInt(`0x0${bytes.toHex()}`).toString(36);
 }
 
 function fromBase36(digits: string): bigint {

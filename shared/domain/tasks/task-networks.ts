@@ -1,6 +1,6 @@
 /** Decides how long a task keeps its addresses. */
 import type { Task } from "../objects.ts";
-import { compareTaskStates, isTerminal } from "../task-state.ts";
+import { compareTaskStates, isTerminal, isWanted } from "../task-state.ts";
 
 /**
  * INVARIANT: a task owns its addresses while this is true, even if its node doesn't answer. An
@@ -9,8 +9,7 @@ import { compareTaskStates, isTerminal } from "../task-state.ts";
 export function holdsAddresses(task: Task): boolean {
   const { state } = task.status;
   if (isTerminal(state)) return false;
-  const unwanted = task.desiredState === "shutdown" || task.desiredState === "remove";
-  return !unwanted || compareTaskStates(state, "assigned") >= 0;
+  return isWanted(task) || compareTaskStates(state, "assigned") >= 0;
 }
 
 /** Stands for a container that no service started; no agent runs it. */

@@ -9,11 +9,7 @@ export function uploadsOf(tx: ReadTx, owner: string): readonly UploadedImage[] {
 }
 
 export function servicesOf(tx: ReadTx, owner: string): readonly Service[] {
-  const services: Service[] = [];
-  tx.each("service", (service) => {
-    if (service.owner === owner) services.push(service);
-  });
-  return services;
+  return [...tx.all("service")].filter((service) => service.owner === owner);
 }
 
 /** Includes the images of the stored versions of the stack and of its services. */

@@ -5,10 +5,10 @@ import { parseGrant } from "../../../../shared/features/access/grants.ts";
 import {
   choice,
   conform,
-  type Fields,
   integer,
   list,
   object,
+  onlyKnown,
   refuse,
   show,
   string,
@@ -57,13 +57,6 @@ export function parseUpdate(document: unknown): LoginChange {
 export function parseGrantChange(document: unknown): readonly [string[], string[]] {
   const { Grants = [], RemoveGrants = [] } = onlyKnown(conform(document, GRANT, ""), GRANT.fields);
   return [Grants.map(parseGrant), RemoveGrants.map(parseGrant)];
-}
-
-/** A misspelled field would leave a login with more rights than the admin meant. */
-export function onlyKnown<Given extends object>(given: Given, fields: Fields): Given {
-  const unknown = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
-  if (unknown === undefined) return given;
-  return refuse(show(unknown), `expected one of ${Object.keys(fields).join(", ")}`);
 }
 
 type Rights = Pick<Access, "role" | "stacks" | "grants">;

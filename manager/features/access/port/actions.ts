@@ -16,6 +16,7 @@ import {
   integer,
   list,
   object,
+  onlyKnown,
   refuse,
   show,
   string,
@@ -29,7 +30,6 @@ import { bareAddress } from "../../../api/json.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { beginTeams, type WithCa } from "../logins/ca.ts";
-import { onlyKnown } from "../logins/settings.ts";
 
 const SETTINGS = object({
   Port: integer(1, 65_535),

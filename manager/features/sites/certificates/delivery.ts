@@ -16,22 +16,12 @@ import type { LeaderTopic } from "../../../topics/leader-topic.ts";
 import { rowsOf } from "./served.ts";
 import type { Wanted } from "./wanted.ts";
 
-export interface DeliveryView {
-  /** Returns an edge that does not serve the row, and its reason. */
-  errorOf(
-    key: string,
-    ignored: ReadonlySet<NodeId>,
-  ): { readonly nodeId: NodeId; readonly error: string } | undefined;
-  /** True if some edge answers the CA's challenges. */
-  isAnswering(): boolean;
-}
-
-export const DELIVERY: DutyView<DeliveryView> = { name: "delivery of certificates" };
+export const DELIVERY: DutyView<Delivery> = { name: "delivery of certificates" };
 
 /** An edge that is dead or lacks HAProxy never answers, and must not hold back the orders. */
 const SLOW_EDGE_MS = 15_000;
 
-export class Delivery implements DeliveryView {
+export class Delivery {
   readonly #topic: LeaderTopic<CertificateOrder, CertificateReport>;
   #rows: Rows<SiteCertificate> = new Map();
   #edges: readonly NodeId[] | undefined;
@@ -59,7 +49,11 @@ export class Delivery implements DeliveryView {
     this.#topic.order(new Map(orders.size === 0 ? [] : edges.map((id) => [id, orders])));
   }
 
-  errorOf(key: string, ignored: ReadonlySet<NodeId>): ReturnType<DeliveryView["errorOf"]> {
+  /** Returns an edge that does not serve the row, and its reason. */
+  errorOf(
+    key: string,
+    ignored: ReadonlySet<NodeId>,
+  ): { readonly nodeId: NodeId; readonly error: string } | undefined {
     for (const nodeId of this.#edges ?? []) {
       const error = this.#topic.reportsOf(nodeId)?.get(key)?.error;
       if (error !== undefined && !ignored.has(nodeId)) return { nodeId, error: plainLine(error) };
@@ -67,6 +61,7 @@ export class Delivery implements DeliveryView {
     return undefined;
   }
 
+  /** True if some edge answers the CA's challenges. */
   isAnswering(): boolean {
     return this.#answers().includes(true);
   }

@@ -11,7 +11,7 @@ import { timestamp } from "../../../api/json.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../../../topics/duty-views.ts";
 import { currentOf, failureOf, limitEndMs, orderDueMs } from "./acme/schedule.ts";
-import { DELIVERY, type DeliveryView } from "./delivery.ts";
+import { DELIVERY, type Delivery } from "./delivery.ts";
 import { ownCertificateOf } from "./own-certificate.ts";
 import { accountOf, recordOf } from "./records.ts";
 import { servedOf } from "./served.ts";
@@ -54,7 +54,7 @@ function statusOf(
   host: HostName,
   want: Want,
   now: Instant,
-  delivery: DeliveryView | undefined,
+  delivery: Delivery | undefined,
   ignored: ReadonlySet<NodeId>,
 ): CertificateStatus {
   const served = servedOf(tx, host, want);
@@ -82,7 +82,7 @@ export function renewAdvice(secret: string): string {
   return `the certificate has expired: give it a successor with \`${command}\``;
 }
 
-function edgeProblem(tx: ReadTx, found: ReturnType<DeliveryView["errorOf"]>): string | undefined {
+function edgeProblem(tx: ReadTx, found: ReturnType<Delivery["errorOf"]>): string | undefined {
   const node = found && tx.get("node", found.nodeId);
   return node && `the edge ${hostnameOf(node)} does not serve the certificate: ${found.error}`;
 }
@@ -92,7 +92,7 @@ function outlookOf(
   host: HostName,
   want: Want,
   now: Instant,
-  delivery: DeliveryView | undefined,
+  delivery: Delivery | undefined,
 ): Outlook {
   if (want.source === "secret") {
     return { hasFailed: true, problem: ownCertificateOf(tx, want.secret, host).problem };
@@ -109,7 +109,7 @@ function acmeOutlook(
   record: HostCertificate,
   account: AcmeAccount,
   now: Instant,
-  delivery: DeliveryView | undefined,
+  delivery: Delivery | undefined,
 ): Outlook {
   const nextMs = orderDueMs(record, account, now);
   const failed = (problem: string): Outlook => ({ hasFailed: true, problem, nextMs });

@@ -10,6 +10,7 @@ import {
   boolean,
   conform,
   object,
+  onlyKnown,
   refuse,
   show,
   string,
@@ -53,12 +54,8 @@ export const forgetAccount: ClusterAction = () => (tx) => {
 };
 
 function parseSettings(document: unknown): AcmeSettings {
-  const { CA, ...settings } = conform(document, SETTINGS, "");
+  const { CA, ...settings } = onlyKnown(conform(document, SETTINGS, ""), SETTINGS.fields);
   const { Directory, Email, BindingKeyID, BindingKey } = settings;
-  const unknown = Object.keys(settings).find((name) => !Object.hasOwn(SETTINGS.fields, name));
-  if (unknown !== undefined) {
-    refuse(show(unknown), `expected one of ${Object.keys(SETTINGS.fields).join(", ")}`);
-  }
   if (Directory !== undefined && /^[^/]*\/\/[^/]*@/.test(Directory)) {
     refuse("Directory", "expected a URL without a user's name or a password");
   }
