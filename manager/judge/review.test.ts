@@ -112,7 +112,10 @@ test("a question names each site that would lose its protection", async () => {
 test("a run from a file is refused for a mistyped label", async () => {
   const world = await worldForTest();
   const Services = [app("web", {}, { Labels: { "skep.volme": "shared" } })];
-  const { message } = await world.post(`${STACK}/run`, "", { Spec: { Services }, Run: { End: "command" } });
+  const { message } = await world.post(`${STACK}/run`, "", {
+    Spec: { Services },
+    Run: { End: "command" },
+  });
   expect(message).toContain("did you mean skep.volume?");
 });
 
