@@ -145,7 +145,7 @@ export class LeaderLoop {
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
     if (node === undefined) throw removed(nodeId);
-    if (wire.skepVersion) this.#checkVersion(node, parseVersion(wire.skepVersion));
+    const mayWork = !wire.skepVersion || this.#checkVersion(node, parseVersion(wire.skepVersion));
     const earlier = this.#sessions.get(nodeId);
     // First, so that a refused node loses its old session too.
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
@@ -154,7 +154,7 @@ export class LeaderLoop {
     this.#reports.node(nodeId, { ...introduction, hasSteppedDown });
     const tasks = this.#loadTasks(session);
     const becomeReady = (): void => {
-      if (this.#sessions.get(nodeId) !== session) return;
+      if (!mayWork || this.#sessions.get(nodeId) !== session) return;
       this.#reports.node(nodeId, { state: { state: "ready", message: "", at: clock.now() } });
     };
     // After a power cut its tasks still count as running, and would displace their replacements.
@@ -169,14 +169,19 @@ export class LeaderLoop {
     return session;
   }
 
-  #checkVersion(node: Node, version: string): void {
+  /**
+   * Returns false for a node below the cluster's level that is down. It stays down, but needs a
+   * session to hear which of its tasks were replaced.
+   */
+  #checkVersion(node: Node, version: string): boolean {
     const name = hostnameOf(node);
     // This manager may have begun to lead after the control port has admitted the call.
     const refusal = isTooOld(version)
       ? new ClusterError("FAILED_PRECONDITION", tooOldText(name, version))
       : this.#options.store.view((tx) => belowLevel(tx, name, version));
-    if (refusal === undefined) return;
+    if (refusal === undefined) return true;
     this.awaitUpgrade(node, version);
+    if (node.status.state === "down" && !isTooOld(version)) return false;
     throw refusal;
   }
 

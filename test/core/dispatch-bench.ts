@@ -41,7 +41,7 @@ export interface Bench {
   readonly leader: ReturnType<typeof storeForTest>;
   readonly dispatcher: Dispatcher;
   readonly broker: LogBroker;
-  agent(id: string, managers?: readonly string[]): Agent;
+  agent(id: string, managers?: readonly string[], skepVersion?: string): Agent;
   state(id: string): string | undefined;
   nodeState(id: string): string | undefined;
 }
@@ -73,7 +73,7 @@ export function bench(): Bench {
       throw new Error("the leader reads here");
     },
   });
-  const agent = (id: string, managers = [LEADER]): Agent => {
+  const agent = (id: string, managers = [LEADER], skepVersion = undefined): Agent => {
     const runtime = new FakeRuntime({ clock, rng });
     const life = new AbortController();
     const nodeId = id as NodeId;
@@ -100,6 +100,9 @@ export function bench(): Bench {
         sent.push(message);
         return send(message);
       };
+      const say = pair.client.send.bind(pair.client);
+      pair.client.send = (message) =>
+        say(skepVersion && message.hello ? { hello: { ...message.hello, skepVersion } } : message);
       const caller = { kind: "node", nodeId, role: "worker", clusterId: "c" as ClusterId } as const;
       const one = addr === LEADER ? dispatcher : follower;
       one.session(server, { caller, peer: "10.0.0.9:5" });

@@ -3,13 +3,14 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { FirstStart } from "../../manager/process/first-start-loop.ts";
 import { PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/domain/version.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { node } from "../lib/objects.ts";
 import { streamPair } from "../lib/stream-pair.ts";
 import { tempFolder } from "../lib/temp-folder.ts";
-import { bench, createNodes, createTasks } from "./dispatch-bench.ts";
+import { bench, createNodes, createTasks, LEADER } from "./dispatch-bench.ts";
 
 const STEP = /host-w runs Skep 0\.6\.0, .* Upgrade every node to 0\.7\.0 first/;
 
@@ -121,4 +122,28 @@ describe("a worker that comes back with 0.6.0", () => {
     await clock.advance(5_000);
     expect(nodeState("w")).toBe("ready");
   });
+});
+
+test("a worker below the level that was down stays down, and ends its replaced task", async () => {
+  const { clock, leader, agent, state, nodeState } = bench();
+  await leader.store.update((tx) => {
+    tx.raiseLevel();
+    tx.create("cluster", clusterForTest());
+  });
+  await createNodes(leader, "w", "other");
+  const worker = agent("w");
+  agent("other");
+  await createTasks(leader, "w", "t");
+  await clock.advance(1_000);
+  worker.kill();
+  await clock.advance(30_000);
+  expect([nodeState("w"), state("t")]).toEqual(["down", "running"]);
+  await leader.store.update((tx) =>
+    tx.update("task", { ...tx.get("task", "t"), desiredState: "shutdown" }),
+  );
+  agent("w", [LEADER], "0.7.0");
+  await clock.advance(200_000);
+  expect([nodeState("w"), state("t")]).toEqual(["down", "shutdown"]);
+  const { message } = leader.store.view((tx) => tx.get("node", "w")).status;
+  expect(message).toContain("Skep 0.7.0, which is too old");
 });
