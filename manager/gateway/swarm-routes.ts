@@ -108,7 +108,7 @@ const swarmInfo: HandlerOf<"GET /skep/v1/swarm-info"> = (request, ports) =>
       ...policyWarnings(tx),
       ...taskLimitWarnings(tx, ports),
     ];
-    const rise = describeRise(tx, ports.views?.read(LEVEL_TRIAL)?.remainingMs());
+    const rise = describeRise(tx, ports.views?.read(LEVEL_TRIAL)?.());
     return json({
       Nodes: tx.count("node"),
       Managers: managers,

@@ -28,6 +28,7 @@ import type {
   StopCause,
 } from "../raft/options.ts";
 import { sealingKeyOf } from "../raft/options.ts";
+import { LAST_BACKUP } from "../store/level-loop.ts";
 import { RaftStore } from "../store/store.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -236,6 +237,7 @@ export class Manager {
     await this.#beginWhenAllowed(firstStart, () => runDutiesWhileLeading(base, services));
     const { common, ownControl: control, problems } = services;
     const standing = { ...common, control, problems, stateDir: start.stateDir };
+    common.views.publish(LAST_BACKUP, async () => this.#backups?.keepLastOfLevel(), signal);
     for (const { standingDuty } of standing.features) standingDuty?.(standing, signal);
     const changeKeys = async (change: KeyChange): Promise<void> => {
       this.#live?.changeKeys(change);

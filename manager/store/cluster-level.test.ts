@@ -113,7 +113,7 @@ test.each([
 
 test.each(["1.0.0", "0.10.0-rc.1"])("a node of %s does not hold the level", async (version) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", version));
-  expect(store.view((tx) => describeRise(tx, 61_000))).toBe("rises to 8 in 2 min");
+  expect(store.view((tx) => describeRise(tx, { leftMs: 61_000 }))).toBe("rises to 8 in 2 min");
 });
 
 test("a node of the previous release takes part until the level rises", async () => {

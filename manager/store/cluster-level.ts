@@ -58,10 +58,18 @@ export function remainingMs(trial: Trial | undefined, uptimeMs: number): number 
   return Math.max(0, RISE_AFTER_MS - (uptimeMs - (trial?.sinceMs ?? uptimeMs)));
 }
 
+export interface Progress {
+  readonly leftMs: number;
+  /** Only the leader knows it. */
+  readonly backupError?: string | undefined;
+}
+
 /** For `skep info`. Undefined at this build's level. */
-export function describeRise(tx: ReadTx, leftMs: number = RISE_AFTER_MS): string | undefined {
+export function describeRise(tx: ReadTx, progress?: Progress): string | undefined {
   if (tx.level >= FEATURE_LEVEL) return undefined;
-  const why = whyLevelIsHeld(tx);
+  const { leftMs = RISE_AFTER_MS, backupError } = progress ?? {};
+  const why =
+    whyLevelIsHeld(tx) ?? (backupError && `the leader cannot write a backup: ${backupError}`);
   return why === undefined
     ? `rises to ${FEATURE_LEVEL} in ${Math.max(1, Math.ceil(leftMs / MINUTE_MS))} min`
     : `does not rise to ${FEATURE_LEVEL} while ${why}`;

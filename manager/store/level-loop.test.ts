@@ -10,7 +10,7 @@ import { node } from "../../test/lib/objects.ts";
 import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { DutyViews } from "../topics/duty-views.ts";
 import { describeRise } from "./cluster-level.ts";
-import { LEVEL_TRIAL, startLevelLoop } from "./level-loop.ts";
+import { LAST_BACKUP, LEVEL_TRIAL, startLevelLoop } from "./level-loop.ts";
 import { storeForTest } from "./testing.ts";
 import { onlyCluster } from "./the-cluster.ts";
 import type { WriteTx } from "./types.ts";
@@ -59,9 +59,10 @@ async function upgraded() {
   return {
     store,
     consensus,
+    views,
     restart,
     levelAfter,
-    info: () => store.view((tx) => describeRise(tx, views.read(LEVEL_TRIAL).remainingMs())),
+    info: () => store.view((tx) => describeRise(tx, views.read(LEVEL_TRIAL)())),
     setClock(byMs: number): void {
       setMs += byMs;
       clock.set(byMs);
@@ -132,4 +133,20 @@ test("a setting that is written just before the rise still holds the level", asy
   expect(store.view(describeRise)).toBe(
     "does not rise to 8 while the setting feature-level is hold",
   );
+});
+
+test("the level rises only after a backup of the state at the old level", async () => {
+  const { store, views, levelAfter, info } = await upgraded();
+  const saved = [];
+  let isFull = true;
+  const backUp = async () => {
+    if (isFull) throw new Error("the disk is full");
+    saved.push(store.view((tx) => tx.level));
+  };
+  views.publish(LAST_BACKUP, backUp, new AbortController().signal);
+  expect(await levelAfter(30 * MINUTE_MS)).toBe(BASE_LEVEL);
+  expect(info()).toContain("while the leader cannot write a backup: the disk is full");
+  isFull = false;
+  expect(await levelAfter(2 * MINUTE_MS)).toBe(FEATURE_LEVEL);
+  expect(saved).toEqual([BASE_LEVEL]);
 });

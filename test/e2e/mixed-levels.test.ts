@@ -199,6 +199,27 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await restoreOnWorker(join(cluster.folder, "exported.backup"), SKEPD);
     await expect.poll(() => levelAt(worker()), WAIT).toContain(STAYS);
   });
+
+  test("the last release restores the leader's backup from just before the rise, in place", async () => {
+    const managers = [1, 2, 3].map(manager);
+    const lists = await Promise.all(managers.map((one) => one.api("/skep/v1/backup/local")));
+    const { Name, at } = lists
+      .flatMap((list, at) => list.map((one) => ({ ...one, at })))
+      .filter(({ UpgradeFrom }) => UpgradeFrom === LAST_RELEASE)
+      .reduce((newest, one) => (one.Index > newest.Index ? one : newest));
+    for (const one of managers) await one.stop();
+    const node = managers[at];
+    await restart(node, release);
+    await node.skepOk("backup", "restore", "--local", Name, "--yes");
+    await expect
+      .poll(() => node.dockerOk("node", "ls", "--format={{.Hostname}}"), WAIT)
+      .toContain("worker-1");
+    // The level was still held at each manager's upgrade.
+    expect(await node.api("/swarm")).not.toHaveProperty(
+      ["Spec", "Labels", "skep.feature-level"],
+      "hold",
+    );
+  });
 });
 
 function digests(folder: string): Readonly<Record<string, string>> {

@@ -1,6 +1,6 @@
 /** Makes this manager's local backups, and keeps them under the key of its log. Needs no quorum. */
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
-import { isTooOld } from "../../../shared/domain/live-peers.ts";
+import { BASE_LEVEL, levelOfVersion } from "../../../shared/domain/feature-level.ts";
+import { isTooOld, PREVIOUS_RELEASE } from "../../../shared/domain/live-peers.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import {
   localBackupName,
@@ -121,6 +121,11 @@ export class LocalBackups {
       this.#retrying(this.#freeze(0, version));
   }
 
+  /** Call it just before the level rises. The backup from the upgrade may be weeks old by then. */
+  keepLastOfLevel(): Promise<void> {
+    return this.#freeze(0, PREVIOUS_RELEASE)();
+  }
+
   /**
    * Nothing of this release's level is stored before each manager's node has the new version. So the
    * state at that entry has all writes of the previous release, which can still restore it.
@@ -131,7 +136,9 @@ export class LocalBackups {
     const before = this.#version;
     this.#version = node?.description?.skepVersion || before;
     const isUpgrade = before !== undefined && before !== SKEP_VERSION && !isTooOld(before);
-    if (isUpgrade && this.#version === SKEP_VERSION && node?.role === "manager")
+    if (!isUpgrade || this.#version !== SKEP_VERSION || node?.role !== "manager") return;
+    // The earlier release may have been put back in vain, after the level had risen.
+    if (store.view((tx) => tx.level) <= levelOfVersion(before))
       this.#retrying(this.#freeze(term, before));
   }
 
