@@ -3,6 +3,7 @@
 import { AGENT_HEADER, isBefore } from "../../shared/domain/api/docker-api.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import type { Task } from "../../shared/domain/objects.ts";
+import { toSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import {
   type Filters,
   filtersOf,
@@ -197,7 +198,8 @@ const listTasks: Handler = (request, ports) => {
   return read(ports, request.signal, (tx) => {
     const frozen = ports.store.freeze();
     const context: TaskContext = {
-      labelsOf: (task) => frozen.get("service", task.serviceId)?.spec.Labels,
+      labelsOf: (task) =>
+        toSharedHomeLabel(frozen.get("service", task.serviceId)?.spec ?? {}).Labels,
       isUpToDate: (task) => {
         const service = frozen.get("service", task.serviceId);
         return service !== undefined && isUpToDate(frozen, service, task);

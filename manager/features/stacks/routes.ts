@@ -14,6 +14,7 @@ import {
   type StackVersionReport,
 } from "../../../shared/domain/api/stack.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
+import { toSharedHomeLabel } from "../../../shared/domain/volumes/shared-home.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
@@ -137,7 +138,7 @@ const listImages: HandlerOf<"GET /skep/v1/stacks/:id/images"> = (request, ports)
       Version: version,
       ...(commit !== undefined && { Commit: commit }),
       ...(isDirty !== undefined && { IsDirty: isDirty }),
-      Services: services.map(({ spec }) => spec),
+      Services: services.map(({ spec }) => toSharedHomeLabel(spec)),
     });
   });
 
