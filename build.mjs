@@ -15,7 +15,12 @@ const PROGRAMS = [
   "cli/daily.ts",
 ];
 /** These may be started without cli/bin/start.js, so they check the version of Node.js too. */
-const COMMANDS = { "agent/main.ts": "skepd", "cli/skep.ts": "skep", "cli/daily.ts": "skep" };
+const COMMANDS = {
+  "agent/main.ts": "skepd",
+  "manager/main.ts": "skepd",
+  "cli/skep.ts": "skep",
+  "cli/daily.ts": "skep",
+};
 const CODE_CACHE = "dist/code-cache.js";
 /** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
 const LIBRARIES = ["acme-client", "ioredis", "jose", "yaml"];
