@@ -148,7 +148,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
 
 function questionOf({ findings, doubts }: ErrorReason & { kind: "guarded" }) {
   // For 0.7.0: its doubts have no ids, so a yes can only accept all.
-  if (findings === undefined) return { texts: doubts, findings: [], yes: "guard=accept" } as const;
+  if (!findings?.length) return { texts: doubts, findings: [], yes: "guard=accept" } as const;
   return { texts: [], findings, yes: `guard=refuse&accept=${consentTo(findings).accept}` } as const;
 }
 
