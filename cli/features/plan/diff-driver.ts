@@ -108,7 +108,7 @@ async function attempt(
   const collected: Finding[] = [];
   // Past a question, the warnings would repeat its findings as accepted ones.
   const note = (text: string): void => {
-    if (!collected.some(blocks)) notes += text;
+    if (!collected.some((one) => blocks(one) && text.includes(one.Harm))) notes += text;
   };
   const withFindings = (report: PlanReport): PlanReport => {
     const Objects = report.Objects.filter(({ Action }) => Action !== "none");

@@ -79,8 +79,8 @@ export async function emptiedValueFacts(
     (name) => !(resolved.stored?.values.has(name) ?? name in process.env),
   );
   const unset = await search(suspected.sort());
-  if (unset.length > 0 || resolved.stored) return { unset };
-  return { missingEnvFiles: missingEnvFiles(resolved, running, next) };
+  if (resolved.stored) return { unset };
+  return { unset, missingEnvFiles: missingEnvFiles(resolved, running, next) };
 }
 
 /** Compose skips an `env_file` with `required: false` without a word, and prints no trace of it. */

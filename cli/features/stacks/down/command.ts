@@ -203,8 +203,10 @@ async function ask(context: CliContext, text: string): Promise<void> {
   context.nameCluster?.();
   context.note(text);
   // A pipe may carry anything, such as the rest of the script that runs this command.
-  if (process.stdin.isTTY !== true)
-    throw new CliError(EXIT.usage, "nothing was changed: without a terminal, add --yes");
+  if (process.stdin.isTTY !== true) {
+    const only = context.accepted?.size ? ", and --careful to accept no other rule" : "";
+    throw new CliError(EXIT.usage, `nothing was changed: without a terminal, add --yes${only}`);
+  }
   await confirm(context, "Go on?");
 }
 
