@@ -68,12 +68,10 @@ test("a rollback past `skep env set` names the question, and the flag that passe
   expect(shop.envOf("shop_web")).toEqual(["KEY=first"]);
 });
 
-test("a team's problem names only the rule", async () => {
+test("a team's problem names neither the harm nor its flag", async () => {
   const shop = await shopWithAdvice();
   await shop.set("second");
-  expect(await shop.textFor(ROLLBACK, { owner: "team" })).toBe(
-    "Go back. The command asks first. In a script, add `--accept earlier-variable`.",
-  );
+  expect(await shop.textFor(ROLLBACK, { owner: "team" })).toBe("Go back. The command asks first.");
 });
 
 test("a rollback without a version is tried with the leader's choice", async () => {

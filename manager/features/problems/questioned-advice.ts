@@ -16,9 +16,10 @@ export function requestOf(tx: ReadTx, command: string): AdvisedRequest | undefin
   const asking = (action: string, given = {}) => ({ action, argumentsJson: jsonBytes(given) });
   const serviceId = tx.by("service", "name", name)[0]?.id ?? "";
   const To = flag === "--to" ? Number(to) : undefined;
+  const EndSteps = flag === "--end-steps";
   if (noun === "start") return asking("start-services", { Services: [verb] });
   if (noun === "stack" && verb === "rollback")
-    return { ...asking("roll-back-stack", { To }), subject: name };
+    return { ...asking("roll-back-stack", { To, EndSteps }), subject: name };
   if (noun === "update" && verb === "abort") return { ...asking("abort-update"), serviceId };
   return noun === "service" && verb === "restart" ? { ...asking(verb), serviceId } : undefined;
 }

@@ -59,6 +59,8 @@ export function noteOnAdvice(findings: readonly Finding[], showsHarms = true): s
   if (found.length > MAX_HARMS) harms.push(`and ${found.length - MAX_HARMS} more`);
   const why = showsHarms ? `: ${harms.join("; ")}` : "";
   if (found.some(({ Verdict }) => Verdict === "refuses")) return ` Skep refuses that now${why}.`;
+  // Nobody is advised to accept a harm unseen.
+  if (!showsHarms) return " The command asks first.";
   const flags = new Set(found.map(({ Rule }) => `--accept ${Rule}`));
   return ` The command asks first${why}. In a script, add \`${[...flags].join(" ")}\`.`;
 }
