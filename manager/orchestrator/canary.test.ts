@@ -3,6 +3,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { ModelCluster } from "../../test/lib/model-cluster.ts";
+import { newReview } from "../../test/lib/review.ts";
 import type { ActionContext } from "../api/action.ts";
 import {
   abortUpdate,
@@ -52,8 +53,8 @@ async function act(
 ): Promise<void> {
   await model.store.update((tx) => {
     const service = tx.get("service", "s" as ServiceId);
-    if (service !== undefined)
-      action(tx, service, { now: model.clock.now(), client: "", features: FEATURES });
+    const context = { now: model.clock.now(), client: "", features: FEATURES, review: newReview() };
+    if (service !== undefined) action(tx, service, context);
   });
   await model.clock.advance(0);
 }

@@ -208,8 +208,11 @@ describe("skep", () => {
       await create("twin", "-d", "--replicas=0", rows, "host", ...write);
       const typed = `CI= ${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 twin=1`;
       const declined = await runCommand("script", ["-qec", typed, "/dev/null"], { input: "n\n" });
-      expect(declined.stdout).toMatch(/shop_app scaled to 1.*not scaled: shop_twin/s);
+      expect(declined.stdout).toMatch(/shop_twin: .*Go on\?.*nothing was changed/s);
       expect(declined.code).toBe(1);
+      expect(await ok("service", "ls", "--filter=name=shop_app", "--format={{.Replicas}}")).toBe(
+        "2/2",
+      );
       await ok("service", "rm", "shop_twin");
     }
     await ok("service", "rm", "shop_app", "shop_db");
