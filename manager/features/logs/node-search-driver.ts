@@ -1,6 +1,6 @@
 /** Runs a search on one node. A node that fails costs its own lines, and says so in a remark. */
 import type { Duplex } from "node:stream";
-import type { TimedLog } from "../../../shared/features/logs/merge.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
 import { REQUEST_LOGS_PATH } from "../../../shared/features/logs/requests.ts";
 import {
   type FoundLine,
@@ -14,7 +14,6 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import { NodeAnswer } from "./node-answer.ts";
-import type { ClusterSearch, SearchTarget } from "./plan-search.ts";
 
 export interface SearchPorts extends Pick<GatewayPorts, "store"> {
   readonly reachNode: (nodeId: NodeId, signal: AbortSignal) => Promise<Duplex>;
@@ -25,30 +24,25 @@ const CONNECT_MS = 5_000;
 const SILENCE_MS = 10_000;
 
 export class NodeSearch {
-  readonly target: SearchTarget;
+  readonly node: Node;
   readonly answer: NodeAnswer;
   readonly #ports: SearchPorts;
   readonly #search: LogSearch;
   readonly #end = new AbortController();
 
-  constructor(
-    ports: SearchPorts,
-    { search }: ClusterSearch,
-    target: SearchTarget,
-    signal: AbortSignal,
-  ) {
+  constructor(ports: SearchPorts, search: LogSearch, node: Node, signal: AbortSignal) {
     this.#ports = ports;
     this.#search = search;
-    this.target = target;
+    this.node = node;
     this.answer = new NodeAnswer((id) => {
       const task = ports.store.view((tx) => tx.get("task", id as TaskId));
-      return task === undefined || task.nodeId === target.node.id;
+      return task === undefined || task.nodeId === node.id;
     }, search.serviceIds);
     abortWith(this.#end, [signal]);
   }
 
-  /** Resolves with the node's logs when it has begun to search, or has failed. Never rejects. */
-  async start(): Promise<readonly TimedLog<FoundLine>[]> {
+  /** Resolves with the lines once the node searches, or with none if it fails. Never rejects. */
+  async start(): Promise<AsyncIterable<readonly FoundLine[]> | undefined> {
     const { answer } = this;
     try {
       const pieces = await this.#ask();
@@ -56,16 +50,16 @@ export class NodeSearch {
       while (answer.names === undefined && answer.refusal === undefined && !answer.hasEnded) {
         first = await this.#next(pieces);
       }
-      return [{ from: "", batches: this.#lines(first, pieces) }];
+      return this.#lines(first, pieces);
     } catch (error) {
       this.#fail(error);
-      return [];
+      return undefined;
     }
   }
 
   async #ask(): Promise<AsyncIterator<string>> {
     const { signal } = this.#end;
-    const { id, status } = this.target.node;
+    const { id, status } = this.node;
     if (status.state === "down") throw new Error("it is down");
     const stream = await this.#within(CONNECT_MS, this.#ports.reachNode(id, signal));
     signal.addEventListener("abort", () => stream.destroy(), { once: true });

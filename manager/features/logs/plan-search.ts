@@ -3,7 +3,7 @@
 import type { ParameterOf } from "../../../shared/contract/lookup.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
-import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { STATUS } from "../../../shared/features/logs/requests.ts";
 import {
   KEPT_LOGS_LIFE_MS,
@@ -26,15 +26,9 @@ import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 
-export interface SearchTarget {
-  readonly node: Node;
-  /** The wanted tasks that the cluster lists on the node. */
-  readonly tasks: readonly Task[];
-}
-
 export interface ClusterSearch {
   readonly search: LogSearch;
-  readonly targets: readonly SearchTarget[];
+  readonly targets: readonly Node[];
   /** The cluster has nothing of these names. Some node must have logs of each. */
   readonly goneNames: readonly string[];
 }
@@ -71,16 +65,12 @@ export function planSearch(
     ...live.flatMap(({ id }) => tx.by("task", "service", id)),
     ...names.tasks.flatMap((id) => tx.get("task", id as TaskId) ?? []),
   ]);
-  const byNode = Map.groupBy(
-    [...listed].filter(({ slot }) => search.slot < 0 || slot === search.slot),
-    ({ nodeId }) => nodeId,
-  );
+  const wanted = [...listed].filter(({ slot }) => search.slot < 0 || slot === search.slot);
+  const withTasks = new Set(wanted.map(({ nodeId }) => nodeId));
   const only = query.get("node");
   const nodes = only === null ? [...tx.all("node")] : [lookUpNode(tx, only)];
   const fromMs = search.sinceMs || now - KEPT_LOGS_LIFE_MS;
-  const targets = nodes
-    .map((node) => ({ node, tasks: byNode.get(node.id) ?? [] }))
-    .filter((target) => mayHaveLines(target, fromMs));
+  const targets = nodes.filter((node) => withTasks.has(node.id) || mayHaveLines(node, fromMs));
   return { search, targets, goneNames };
 }
 
@@ -102,8 +92,7 @@ export function planRequestSearch(
   // A former edge still has its log, but no other node should make the search fail.
   const targets = [...tx.all("node")]
     .filter((node) => isEdge(node) || node.status.state === "ready")
-    .map((node) => ({ node, tasks: [] }))
-    .filter((target) => mayHaveLines(target, search.sinceMs || now - KEPT_LOGS_LIFE_MS));
+    .filter((node) => mayHaveLines(node, search.sinceMs || now - KEPT_LOGS_LIFE_MS));
   return { search, targets, goneNames };
 }
 
@@ -138,8 +127,8 @@ function sharedFields(
 }
 
 /** A node that has been down since before the wanted time must not fail every search. */
-function mayHaveLines({ node, tasks }: SearchTarget, fromMs: Instant): boolean {
-  return node.status.state !== "down" || node.meta.updatedMs >= fromMs || tasks.length > 0;
+function mayHaveLines(node: Node, fromMs: Instant): boolean {
+  return node.status.state !== "down" || node.meta.updatedMs >= fromMs;
 }
 
 interface Names extends Pick<LogSearch, "services" | "stacks" | "tasks"> {

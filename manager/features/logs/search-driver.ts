@@ -1,6 +1,6 @@
 /** Sends a search to all nodes, and merges their answers by time. Any manager does this. */
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { mergeLogs, type TimedLog } from "../../../shared/features/logs/merge.ts";
+import { mergeLogs } from "../../../shared/features/logs/merge.ts";
 import {
   encodeEntries,
   type FoundLine,
@@ -51,7 +51,7 @@ async function search(
 }> {
   if (reachNode === undefined) refuse("", "a plan has no logs to search");
   const nodes = plan.targets.map(
-    (target) => new NodeSearch({ reachNode, store }, plan, target, signal),
+    (node) => new NodeSearch({ reachNode, store }, plan.search, node, signal),
   );
   const started = await Promise.all(nodes.map((node) => node.start()));
   const refusing = nodes.filter(({ answer }) => answer.refusal !== undefined);
@@ -82,7 +82,7 @@ async function search(
 async function* entriesOf(
   store: Store,
   nodes: readonly NodeSearch[],
-  started: readonly (readonly TimedLog<FoundLine>[])[],
+  started: readonly (AsyncIterable<readonly FoundLine[]> | undefined)[],
   nowMs: Instant,
   remarks: readonly LogRemark[],
 ): AsyncGenerator<readonly LogEntry[]> {
@@ -90,29 +90,23 @@ async function* entriesOf(
   const fresh: LogEntry[] = [];
   /** Describes each task before its first line. */
   async function* introduced(
-    node: NodeSearch,
+    { node, answer }: NodeSearch,
     batches: AsyncIterable<readonly FoundLine[]>,
   ): AsyncGenerator<readonly FoundLine[]> {
     for await (const lines of batches) {
       for (const { task: id } of lines) {
-        const task = told.has(id) ? undefined : node.answer.tasks.get(id);
+        const task = told.has(id) ? undefined : answer.tasks.get(id);
         if (task === undefined) continue;
         told.add(id);
         const isRemoved = store.view((tx) => tx.get("task", id as TaskId)) === undefined;
-        fresh.push({
-          kind: "task",
-          ...task,
-          node: node.target.node.id,
-          host: hostnameOf(node.target.node),
-          isRemoved,
-        });
+        fresh.push({ kind: "task", ...task, node: node.id, host: hostnameOf(node), isRemoved });
       }
       yield lines;
     }
   }
   yield [{ kind: "start", nowMs }];
   const logs = nodes.flatMap((node, at) =>
-    (started[at] ?? []).map(({ from, batches }) => ({ from, batches: introduced(node, batches) })),
+    started[at] ? { from: "", batches: introduced(node, started[at]) } : [],
   );
   for await (const lines of mergeLogs(logs)) yield [...fresh.splice(0), ...lines];
   yield [...nodes.flatMap(remarksOf), ...remarks, { kind: "end" }];
@@ -122,9 +116,7 @@ async function* encoded(batches: AsyncIterable<readonly LogEntry[]>): AsyncGener
   for await (const entries of batches) yield Buffer.from(encodeEntries(entries));
 }
 
-function remarksOf(node: NodeSearch): readonly LogRemark[] {
-  return node.answer.remarks.map(({ kind, text }) => ({
-    kind,
-    text: `node ${hostnameOf(node.target.node)}: ${text}`,
-  }));
+function remarksOf({ node, answer }: NodeSearch): readonly LogRemark[] {
+  const host = hostnameOf(node);
+  return answer.remarks.map(({ kind, text }) => ({ kind, text: `node ${host}: ${text}` }));
 }
