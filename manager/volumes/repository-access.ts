@@ -18,6 +18,7 @@ import {
   type SecretTexts,
 } from "../../shared/features/volume-backups/repository.ts";
 import { refuse } from "../../shared/util/document.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VolumeView } from "./volume-view.ts";
@@ -82,6 +83,16 @@ export function accessOf(tx: ReadTx, secrets: BackupSecrets, volume: string): Re
   if (team === undefined) return access;
   // An admin can derive it without the cluster, and no node learns the cluster's password from it.
   return { ...access, password: createHmac("sha256", access.password).update(team).digest("hex") };
+}
+
+/** For a caller that reports faulty secrets instead of failing: returns the refusal's message. */
+export function orRefusal<Result extends object>(step: () => Result): Result | string {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof ClusterError) return error.message;
+    throw error;
+  }
 }
 
 export function textsOf(tx: ReadTx, secrets: BackupSecrets): SecretTexts {

@@ -3,10 +3,10 @@ import type { BackupRun, ClusterBackup, Node } from "../../../shared/domain/obje
 import type { ClusterBackupOrder } from "../../../shared/features/cluster-backups/backups-topic.ts";
 import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { orRefusal } from "../../volumes/repository-access.ts";
 import { dueMs, isFromFuture } from "../volume-backups/due.ts";
 import { keepRuleOf, MANUAL } from "../volume-backups/labels.ts";
 import { heldSeriesOf, isInFolder, neighboursOf, placeOf } from "../volume-backups/place.ts";
@@ -73,12 +73,9 @@ function followRun(
     if (other !== undefined) return { ...record, run: { ...run, nodeId: other.id } };
     return ended(record, run, { kind: "failed", error: "no manager's node is ready" }, now);
   }
-  try {
-    return orderOf(tx, record, run);
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    return ended(record, run, { kind: "failed", error: error.message }, now);
-  }
+  const order = orRefusal(() => orderOf(tx, record, run));
+  if (typeof order !== "string") return order;
+  return ended(record, run, { kind: "failed", error: order }, now);
 }
 
 function orderOf(tx: ReadTx, record: ClusterBackup, run: BackupRun): ClusterBackupOrder {

@@ -3,11 +3,10 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { RepositoryAccess } from "../../../shared/features/volume-backups/repository.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
-import { accessOf } from "../../volumes/repository-access.ts";
+import { accessOf, orRefusal } from "../../volumes/repository-access.ts";
 import type { GuardedVolume } from "./groups.ts";
 
 type StoredVolume = Omit<GuardedVolume, "backup">;
@@ -17,12 +16,8 @@ const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1)$/;
 
 /** Returns undefined for faulty secrets, with which the next backup fails and says why. */
 function accessTo(tx: ReadTx, { home, secrets }: StoredVolume): RepositoryAccess | undefined {
-  try {
-    return accessOf(tx, secrets, home.id);
-  } catch (error) {
-    if (error instanceof ClusterError) return undefined;
-    throw error;
-  }
+  const access = orRefusal(() => accessOf(tx, secrets, home.id));
+  return typeof access === "string" ? undefined : access;
 }
 
 /** Returns the file of the last snapshot, if the repository is a folder. */

@@ -3,9 +3,8 @@
 import type { Service } from "../../../shared/domain/objects.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
+import { accessOf, orRefusal, secretsOfService } from "../../volumes/repository-access.ts";
 import { volumesToBackUp } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
 import { askedFor } from "./lapse.ts";
@@ -16,14 +15,9 @@ export function whyBlocked(tx: ReadTx, service: Service): string | undefined {
   const [name] = settingsOf(service.spec) === undefined ? [] : volumesToBackUp(service);
   if (name === undefined) return undefined;
   const secrets = secretsOfService(tx, service);
-  const closed = whyNoPlace(tx, secrets, service.owner);
-  try {
-    if (closed === undefined) accessOf(tx, secrets, name);
-    return closed;
-  } catch (error) {
-    if (error instanceof ClusterError) return error.message;
-    throw error;
-  }
+  const access =
+    whyNoPlace(tx, secrets, service.owner) ?? orRefusal(() => accessOf(tx, secrets, name));
+  return typeof access === "string" ? access : undefined;
 }
 
 /**

@@ -13,11 +13,10 @@ import type {
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { isBoundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
-import { secretsOfService } from "../../volumes/repository-access.ts";
+import { orRefusal, secretsOfService } from "../../volumes/repository-access.ts";
 import { dueMs, isFromFuture, scheduleOf } from "./due.ts";
 import {
   type BackupJob,
@@ -188,14 +187,8 @@ function followRun(
   const ending = endingOf(node, report, series);
   if (ending !== undefined) return ending;
   const job = { ...whole, homes };
-  const obstacle = homeObstacle(tx, job);
-  if (obstacle !== undefined) return { kind: "failed", error: obstacle };
-  try {
-    return orderOf(tx, job);
-  } catch (error) {
-    if (error instanceof ClusterError) return { kind: "failed", error: error.message };
-    throw error;
-  }
+  const order = homeObstacle(tx, job) ?? orRefusal(() => orderOf(tx, job));
+  return typeof order === "string" ? { kind: "failed", error: order } : order;
 }
 
 /** Leaves out a write whose reason has gone since the plan. */

@@ -7,13 +7,12 @@
 import type { ListedBackup, VolumeBackup, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { BackupReport } from "../../../shared/features/volume-backups/backups-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isDisputed } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
 import { failedRunMs, predatesRestore } from "../../volumes/last-backup.ts";
 import { isLost, recordsOf } from "../../volumes/records.ts";
-import { accessOf } from "../../volumes/repository-access.ts";
+import { accessOf, orRefusal } from "../../volumes/repository-access.ts";
 import type { Listing } from "./listings.ts";
 import { readerOf, secretsOf } from "./request.ts";
 
@@ -87,15 +86,13 @@ export class Relister {
 
 /** Returns undefined where `skep volume snapshots` would be refused. That command tells the reason. */
 function listingOf(tx: ReadTx, { id, acceptedSnapshot }: VolumeBackup): Listing | undefined {
-  try {
+  const listing = orRefusal(() => {
     const access = accessOf(tx, secretsOf(tx, id), id);
     const accepted = acceptedSnapshot !== undefined && { acceptedSnapshot };
     const order = { action: "list", access, ...accepted } as const;
     return { nodeId: readerOf(tx, id, undefined).id, order };
-  } catch (error) {
-    if (error instanceof ClusterError) return undefined;
-    throw error;
-  }
+  });
+  return typeof listing === "string" ? undefined : listing;
 }
 
 /**

@@ -10,16 +10,16 @@ import {
   transferKey,
 } from "../../../shared/features/volume-moves/transfer-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { transferIdOf } from "../../volumes/copies.ts";
+import { orRefusal } from "../../volumes/repository-access.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { type Addressed, needOrders, transferOrders } from "./orders.ts";
 
 export interface MoveReports {
-  readonly transfers: Pick<LeaderTopic<TransferOrder, TransferReport>, "reportsOf">;
-  readonly needs: Pick<LeaderTopic<TaskNeed, NeedReport>, "reportsOf">;
+  readonly transfers: LeaderTopic<TransferOrder, TransferReport>;
+  readonly needs: LeaderTopic<TaskNeed, NeedReport>;
 }
 
 export interface MoveInput {
@@ -50,12 +50,14 @@ export interface MoveFacts extends MoveInput {
 
 export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
   const { tx, view, move } = input;
-  const { transfers, error } = ordersOf(input);
+  // A restore has no orders after the removal of its repository's secrets.
+  const orders = orRefusal(() => transferOrders(tx, view, move));
+  const transfers = typeof orders === "string" ? [] : orders;
   const needs = needOrders(tx, view, move);
   const answers = new Map<string, TransferReport>();
-  const failures = error === undefined ? [] : [error];
+  const failures = typeof orders === "string" ? [orders] : [];
   const waits: MoveWait[] = [];
-  let isDone = error === undefined;
+  let isDone = failures.length === 0;
   for (const { nodeId, hostname, key, order } of transfers) {
     const report = reports.transfers.reportsOf(nodeId)?.get(key);
     if (report !== undefined && isAnswer(report, order)) answers.set(key, report);
@@ -103,18 +105,4 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
 
 function isAnswer(report: TransferReport, order: TransferOrder): boolean {
   return report.action === order.action && (!("pass" in order) || report.pass === order.pass);
-}
-
-/** A restore has no orders after the removal of its repository's secrets. */
-function ordersOf({
-  tx,
-  view,
-  move,
-}: MoveInput): Pick<MoveFacts, "transfers"> & { error?: string } {
-  try {
-    return { transfers: transferOrders(tx, view, move) };
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    return { transfers: [], error: error.message };
-  }
 }

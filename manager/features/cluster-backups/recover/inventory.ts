@@ -14,7 +14,6 @@ import type {
   InventoryVolume,
 } from "../../../../shared/features/cluster-backups/inventory.ts";
 import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
-import { ClusterError } from "../../../../shared/util/errors.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isBack, isHeld } from "../../../volumes/awaited.ts";
@@ -22,6 +21,7 @@ import { binds } from "../../../volumes/home.ts";
 import { recordsOf } from "../../../volumes/records.ts";
 import {
   accessOf,
+  orRefusal,
   secretsOfLabels,
   secretsOfService,
   secretsOfVolume,
@@ -136,13 +136,10 @@ function repositoriesOf(
   let accessError: string | undefined;
   const repositories = [...borrowed, ...(own === undefined ? [] : [own])].flatMap((secrets) => {
     const isOwn = secrets === own;
-    try {
-      return { secrets, access: accessOf(tx, secrets, name), isOwn };
-    } catch (error) {
-      if (!(error instanceof ClusterError)) throw error;
-      if (isOwn) accessError = error.message;
-      return [];
-    }
+    const access = orRefusal(() => accessOf(tx, secrets, name));
+    if (typeof access !== "string") return { secrets, access, isOwn };
+    if (isOwn) accessError = access;
+    return [];
   });
   return { repositories, ...(accessError !== undefined && { accessError }) };
 }
