@@ -24,7 +24,7 @@ import { isReachable } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { volumeOfMount } from "../volume-backups/jobs.ts";
-import { COPIES_VIEW, type CopiesView } from "../volume-copies/copies-loop.ts";
+import { COPIES_VIEW, type CopiesLoop } from "../volume-copies/copies-loop.ts";
 import { type Place, placesOf } from "../volume-copies/report.ts";
 import { membersOf, nameOf } from "./members.ts";
 import { creatorOf, deployerOf } from "./origin.ts";
@@ -34,7 +34,7 @@ const REQUEST = object({ Refresh: boolean, Declared: list(string), External: lis
 
 interface Scene {
   readonly view: VolumeView;
-  readonly copies: CopiesView | undefined;
+  readonly copies: CopiesLoop | undefined;
   readonly services: readonly Service[];
   readonly stack: string;
   readonly declared: readonly string[];

@@ -44,20 +44,7 @@ import { isSameBasis, Questions } from "./questions.ts";
 import { basisOf, changesOf, type Holdings, holdingsIn, unheardRestore } from "./reconcile.ts";
 import { changedFaults } from "./vanished.ts";
 
-export interface CopiesView {
-  /** Has the nodes list and measure the copies of one volume, or of all that have a record. */
-  refresh(tx: ReadTx, volume: string | undefined): void;
-  isRefreshing(volume: string | undefined): boolean;
-  /** The nodes that have reported, with their lists. */
-  readonly holdings: ReadonlyMap<NodeId, Holdings>;
-  /** True if the node has sent its whole list, and owes no newer one. */
-  hasListed(nodeId: NodeId): boolean;
-  measurementOf(key: string): CopyAnswer | undefined;
-  /** Why the node has not deleted the copy with this id. */
-  failureOf(id: string): CopyAnswer | undefined;
-}
-
-export const COPIES_VIEW: DutyView<CopiesView> = { name: "volume copies" };
+export const COPIES_VIEW: DutyView<CopiesLoop> = { name: "volume copies" };
 
 type Write = (tx: WriteTx) => void;
 
@@ -69,7 +56,8 @@ const RETRY_MS = 10_000;
 const SLOW_RETRY_MS = 600_000;
 const MAX_FAILURES = 1_000;
 
-export class CopiesLoop implements CopiesView {
+export class CopiesLoop {
+  /** The nodes that have reported, with their lists. */
   readonly holdings: Map<NodeId, Holdings> = new Map();
   readonly #ports: ActingPorts;
   readonly #topic: LeaderTopic<CopyOrder, CopyReportRow>;
@@ -139,6 +127,7 @@ export class CopiesLoop implements CopiesView {
     });
   }
 
+  /** Has the nodes list and measure the copies of one volume, or of all that have a record. */
   refresh(tx: ReadTx, volume: string | undefined): void {
     const now = this.#ports.clock.now();
     const records = recordsOf(tx);
@@ -168,6 +157,7 @@ export class CopiesLoop implements CopiesView {
     return this.#awaited.size > 0 || this.#measurements.isBusy(volume);
   }
 
+  /** True if the node has sent its whole list, and owes no newer one. */
   hasListed(nodeId: NodeId): boolean {
     return !this.#awaited.has(nodeId) && this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true;
   }
@@ -176,6 +166,7 @@ export class CopiesLoop implements CopiesView {
     return this.#measurements.resultOf(key);
   }
 
+  /** Why the node has not deleted the copy with this id. */
   failureOf(id: string): CopyAnswer | undefined {
     return this.#failures.get(id);
   }

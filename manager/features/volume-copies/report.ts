@@ -21,7 +21,7 @@ import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { holdsOnlyDump } from "../volume-backups/labels.ts";
 import { reportCopy, sizeFields } from "../volumes/copy-report.ts";
-import { COPIES_VIEW, type CopiesView } from "./copies-loop.ts";
+import { COPIES_VIEW, type CopiesLoop } from "./copies-loop.ts";
 import { targetOfHome, withMeasurement } from "./measured.ts";
 
 const SURVEY = object({ Refresh: boolean });
@@ -33,7 +33,7 @@ export interface Place extends VolumePlace {
 /** The nodes that have a volume of this very name. A home that can't be asked counts as having it. */
 export function placesOf(
   view: VolumeView,
-  copies: CopiesView | undefined,
+  copies: CopiesLoop | undefined,
   volume: string,
 ): readonly Place[] {
   const home = currentHome(view, volume);
@@ -53,7 +53,7 @@ export function placesOf(
 
 export function describeCopies(
   view: VolumeView,
-  copies: CopiesView,
+  copies: CopiesLoop,
   volume: string,
   withUnrecorded: boolean,
 ): readonly CopyReport[] {
@@ -97,7 +97,7 @@ export function isOldDump(
 /** The stored home learns of a deleted volume only when a task needs it. */
 function faultOfHome(
   view: VolumeView,
-  copies: CopiesView,
+  copies: CopiesLoop,
   volume: string,
 ): { readonly Fault?: VolumeFault } {
   const home = currentHome(view, volume);

@@ -1,13 +1,9 @@
 /** The leader's duty that gives the nodes their orders, and takes each move to its next step. */
 
-import { type NeedReport, TASK_NEEDS, type TaskNeed } from "../../../shared/domain/needs-topic.ts";
+import { TASK_NEEDS } from "../../../shared/domain/needs-topic.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
 import type { MoveWait, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
-import {
-  TRANSFERS,
-  type TransferOrder,
-  type TransferReport,
-} from "../../../shared/features/volume-moves/transfer-topic.ts";
+import { TRANSFERS } from "../../../shared/features/volume-moves/transfer-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
@@ -15,10 +11,9 @@ import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
-import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { advance } from "./advance.ts";
-import { factsOf, type MoveFacts } from "./facts.ts";
+import { factsOf, type MoveFacts, type MoveReports } from "./facts.ts";
 import { LazyView } from "./lazy-view.ts";
 import type { Addressed } from "./orders.ts";
 import { Measurements } from "./sizes.ts";
@@ -35,25 +30,17 @@ export interface Progress {
   readonly sinceMs: Instant;
 }
 
-export interface MovesView {
-  progressOf(move: VolumeMove): Progress | undefined;
-  sizeOf(tx: ReadTx, name: string): SizeReport;
-}
-
-export const MOVES: DutyView<MovesView> = { name: "volume moves" };
+export const MOVES: DutyView<MovesLoop> = { name: "volume moves" };
 
 interface Round {
   readonly due: readonly string[];
   readonly wakeAt: Instant | null;
 }
 
-export class MovesLoop implements MovesView {
+export class MovesLoop {
   readonly #ports: ActingPorts;
   readonly #view = new LazyView();
-  readonly #reports: {
-    readonly transfers: LeaderTopic<TransferOrder, TransferReport>;
-    readonly needs: LeaderTopic<TaskNeed, NeedReport>;
-  };
+  readonly #reports: MoveReports;
   readonly #measurements: Measurements;
   #progress = new Map<string, Progress>();
   #wake: () => void = () => {};
