@@ -159,13 +159,7 @@ export function summaryOf(
   return {
     Schedule: record.schedule,
     IsRunning: record.run !== undefined,
-    ...(last && {
-      Last: {
-        Snapshot: last.snapshot,
-        Time: new Date(last.takenMs).toISOString(),
-        Bytes: last.bytes,
-      },
-    }),
+    ...(last && { Last: reportBackup(last) }),
     ...(error && { Error: error }),
     ...(warning && { Warning: warning }),
     ...(record.drop && { Drop: dropText(record.drop) }),
@@ -195,4 +189,8 @@ export function describeBackups(
     text: paragraphOf(sentences),
     ...(now !== undefined && isKnown && { until: takenMs + Math.max(MINUTE_MS, nextAge(ageMs)) }),
   };
+}
+
+export function reportBackup(last: GoodBackup): NonNullable<BackupSummary["Last"]> {
+  return { Snapshot: last.snapshot, Time: new Date(last.takenMs).toISOString(), Bytes: last.bytes };
 }

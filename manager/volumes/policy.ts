@@ -21,7 +21,6 @@
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
-import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
@@ -35,10 +34,9 @@ import {
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { sharesHome } from "../../shared/domain/volumes/shared-home.ts";
+import type { Described } from "../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../store/types.ts";
 import { RESTORE_LABEL, VOLUME_LABEL } from "./labels.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 export function clusterWaits(tx: Pick<ReadTx, "all">): boolean {
   const [cluster] = tx.all("cluster");

@@ -5,10 +5,11 @@
  * treats its plain folders as Swarm does.
  */
 
-import type { Service, VolumeHome } from "../../shared/domain/objects.ts";
+import type { VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
 import { localDataOf, plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
+import type { Described } from "../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds, isOnEveryNode } from "./home.ts";
 import {
@@ -20,8 +21,6 @@ import {
   waitsFor,
   waitsForHome,
 } from "./policy.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 export interface TieFacts {
   /** `Cluster.waitsForVolumes`. */

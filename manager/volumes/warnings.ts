@@ -8,6 +8,7 @@ import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
+import type { Described } from "../../shared/domain/volumes/storage.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
@@ -20,8 +21,6 @@ import {
   waitsFor,
 } from "./policy.ts";
 import { type TieFacts, tiedFoldersOf, tieFactsOf, trackedVolumesOf, writesAlone } from "./ties.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 export function volumeWarnings(
   tx: ReadTx,

@@ -21,6 +21,7 @@ import type { ChangeRule } from "../../judge/change.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { reportBackup } from "../../volumes/last-backup.ts";
 import { secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
@@ -222,13 +223,7 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
     ...(record.servesStacks && { Stacks: true }),
     IsRunning: run !== undefined,
     ...(Number.isFinite(nextMs) && { Next: new Date(nextMs).toISOString() }),
-    ...(last && {
-      Last: {
-        Snapshot: last.snapshot,
-        Time: new Date(last.takenMs).toISOString(),
-        Bytes: last.bytes,
-      },
-    }),
+    ...(last && { Last: reportBackup(last) }),
     ...(node && { Node: hostnameOf(node) }),
     ...(outcome?.error && { Error: outcome.error }),
     ...(outcome?.warning && { Warning: outcome.warning }),

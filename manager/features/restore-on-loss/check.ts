@@ -7,6 +7,7 @@ import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { boundFolderOf, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import type { Described } from "../../../shared/domain/volumes/storage.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
@@ -22,8 +23,6 @@ import { isBorrower, needsHome, restoresOnLoss } from "../../volumes/policy.ts";
 import { type CronTimes, parseCron } from "../cron/cron-times.ts";
 import { MANUAL, settingsOf } from "../volume-backups/labels.ts";
 import { holdsData } from "../volume-backups/left-out.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 const LABEL = RESTORE_LABEL.name;
 const FIELD = `Labels[${show(LABEL)}]`;

@@ -13,6 +13,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { LeaderTopic, LeaderTopics } from "../../topics/leader-topic.ts";
+import { canAnswer } from "../../volumes/copies.ts";
 import { isReachable } from "../../volumes/home.ts";
 import type { Reach } from "./facts.ts";
 
@@ -76,7 +77,7 @@ export class Probes {
 
   /** Returns undefined until the node has answered. */
   seesFile(node: Node, key: string, path: string): boolean | undefined {
-    return canProbe(node) ? this.#ask(node, key, { kind: "file", path }) : undefined;
+    return canAnswer(node) ? this.#ask(node, key, { kind: "file", path }) : undefined;
   }
 
   reachOf(tx: ReadTx, lost: Node | undefined, now: Instant): Reach {
@@ -93,7 +94,7 @@ export class Probes {
     const probe = { kind: "machine", nodeId: lost.id, addresses } as const;
     // The managers hear nothing from the machine, so workers are the likelier witnesses.
     const answers = others
-      .filter(canProbe)
+      .filter(canAnswer)
       .sort((a, b) => b.role.localeCompare(a.role) || (a.id < b.id ? -1 : 1))
       .slice(0, MAX_WITNESSES)
       .map((node) => ({ node, isFound: this.#ask(node, key, probe) }));
@@ -113,8 +114,4 @@ export class Probes {
     cached(this.#orders, id, () => new Map()).set(key, probe);
     return this.#topic.reportsOf(id)?.get(key)?.isFound;
   }
-}
-
-function canProbe(node: Node): boolean {
-  return node.status.state === "ready";
 }

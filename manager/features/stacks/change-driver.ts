@@ -19,10 +19,7 @@ export const awaitChange: HandlerOf<"GET /skep/v1/stacks/:id/change"> = async (
   const waitMs = numberIn(request.query, "ms", MAX_CHANGE_WAIT_MS);
   const isNew = ({ meta }: Service | Task): boolean => meta.versionIndex > after;
   const ids = new Set<string>();
-  let onChange = (): void => {};
-  const changed = new Promise<void>((resolve) => {
-    onChange = resolve;
-  });
+  const { promise: changed, resolve: onChange } = Promise.withResolvers<void>();
   const { initial: hasChanged, subscription } = store.watch(
     (tx) => {
       const services = membersOf(tx, "service", idOf(request));

@@ -17,6 +17,7 @@ import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { clientName } from "../../control/service-writes.ts";
 import type { ChangeRule, Fact } from "../../judge/change.ts";
+import { isPaused } from "../../orchestrator/policy.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -56,10 +57,6 @@ const HALTS = [
   { kind: STOP, lasts: isStopped, deed: "stopped it" },
   { kind: PAUSE, lasts: isPaused, deed: "paused its update" },
 ] as const;
-
-function isPaused({ updateStatus }: Service): boolean {
-  return updateStatus?.state.endsWith("paused") === true;
-}
 
 interface Asked {
   readonly kind: "deploy" | "rollback" | "removal" | typeof CHANGE;

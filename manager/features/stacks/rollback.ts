@@ -42,6 +42,7 @@ import { modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
+import { repositoryOf } from "../../volumes/mounts/twins.ts";
 import { sharingIn } from "../../volumes/sharing.ts";
 import { isOutdatedCertificate } from "../sites/certificates/checks.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
@@ -267,9 +268,7 @@ function withPresentObjects(tx: ReadTx, version: StackVersion, spec: ServiceSpec
 
 /** The service's login is the newer one, but it may go only to the repository that it is for. */
 function loginOf(stored: Service, then: StackService): Uint8Array | undefined {
-  const repositoryOf = (spec: ServiceSpec): string =>
-    imageOf(spec).replace(/(:[^/@]*)?(@.*)?$/, "");
-  const isSame = repositoryOf(stored.spec) === repositoryOf(then.spec);
+  const isSame = repositoryOf(imageOf(stored.spec)) === repositoryOf(imageOf(then.spec));
   return (isSame ? stored.registryAuth : undefined) ?? then.registryAuth;
 }
 

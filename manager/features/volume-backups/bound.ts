@@ -7,13 +7,12 @@
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/volumes/local-volumes.ts";
+import type { Described } from "../../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, hasRun, homeAt } from "../../volumes/home.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 function mounts(spec: ServiceSpec, serviceId: string, slot: number, name: string): boolean {
   return localVolumesOf(spec, serviceId, slot).some((volume) => volume.name === name);

@@ -2,6 +2,7 @@
 
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
+import type { Described } from "../../../shared/domain/volumes/storage.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -11,8 +12,6 @@ import { needsHome } from "../../volumes/policy.ts";
 import { isBound } from "./bound.ts";
 import { type BackupJob, findJob, jobsOf, volumeOfMount } from "./jobs.ts";
 import { isNotLocal, NOT_LOCAL, severalTasks } from "./lapse.ts";
-
-type Described = Pick<Service, "id" | "spec">;
 
 /** Each text is like `volume cache at /cache, because …`. */
 export function leftOutMounts(tx: ReadTx, service: Described): readonly string[] {

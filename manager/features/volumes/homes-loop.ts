@@ -40,7 +40,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
     execute: async (outdated) => {
       if (outdated.length === 0) return null;
       try {
-        await updateInParts(store, outdated, signal, (tx, one) => write(tx, [one]));
+        await updateInParts(store, outdated, signal, write);
       } finally {
         for (const { name } of outdated) view.touched.add(name);
       }
@@ -87,12 +87,10 @@ function newChecks(view: VolumeView, task: Task): readonly VolumeCheck[] | undef
 }
 
 /** Leaves out what has changed since the plan. */
-function write(tx: WriteTx, outdated: readonly Outdated[]): void {
-  for (const { name, before, after, tasks } of outdated) {
-    if (tx.get("volumeHome", name) !== before) continue;
-    writeHome(tx, before, after);
-    for (const { task, volumes } of tasks) {
-      if (tx.get("task", task.id) === task) tx.update("task", { ...task, volumes });
-    }
+function write(tx: WriteTx, { name, before, after, tasks }: Outdated): void {
+  if (tx.get("volumeHome", name) !== before) return;
+  writeHome(tx, before, after);
+  for (const { task, volumes } of tasks) {
+    if (tx.get("task", task.id) === task) tx.update("task", { ...task, volumes });
   }
 }
