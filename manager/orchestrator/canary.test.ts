@@ -15,6 +15,7 @@ import {
 import { renderService } from "../gateway/render-service.ts";
 import { FEATURES } from "../process/features.ts";
 import type { WriteTx } from "../store/types.ts";
+import { NO_VIEWS } from "../topics/duty-views.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -53,7 +54,13 @@ async function act(
 ): Promise<void> {
   await model.store.update((tx) => {
     const service = tx.get("service", "s" as ServiceId);
-    const context = { now: model.clock.now(), client: "", features: FEATURES, review: newReview() };
+    const context = {
+      now: model.clock.now(),
+      client: "",
+      features: FEATURES,
+      views: NO_VIEWS,
+      review: newReview(),
+    };
     if (service !== undefined) action(tx, service, context);
   });
   await model.clock.advance(0);
