@@ -33,7 +33,7 @@ import {
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
 import { forwardUpgrade } from "../http/upgrade-driver.ts";
 import { Upstream } from "../http/upstream-driver.ts";
-import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
+import { requireManager } from "../membership/swarm-refusal.ts";
 import { answerAttachedCall } from "./adapters/attached-calls.ts";
 import { auditCall } from "./adapters/audit-notes.ts";
 import { BuildWatch } from "./adapters/build-watch.ts";
@@ -98,20 +98,12 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
   const closing = new AbortController();
   const engineUpstream =
     options.engine === undefined ? undefined : new Upstream(options.engine, "the container engine");
-  const onManager = (
-    socketOf: (apiSocket: string) => string,
-    what: string,
-    server = {},
-  ): (() => Upstream) => {
-    let known: { readonly path: string; readonly upstream: Upstream } | undefined;
+  const { apiSocket } = options.life;
+  const onManager = (path: string, what: string, server = {}): (() => Upstream) => {
+    const upstream = new Upstream({ kind: "unix", path }, what, server);
     return () => {
-      const refusal = refusalOfSwarmRoute(options.life.status());
-      if (refusal !== undefined) throw refusal;
-      const path = socketOf(options.life.apiSocket);
-      if (known?.path !== path) {
-        known = { path, upstream: new Upstream({ kind: "unix", path }, what, server) };
-      }
-      return known.upstream;
+      requireManager(options);
+      return upstream;
     };
   };
   const parts: ProxyParts = {
@@ -122,9 +114,9 @@ export function createEngineProxy(options: EngineProxyOptions): EngineProxy {
     refusePages: createPageGuard({ ...options, readOnly: false }),
     caller: { kind: "nobody", name: "an unknown client", from: options.host.hostname },
     reachesTasks: true,
-    manager: onManager((path) => path, "the swarm's manager", { keepsIdle: true }),
-    writes: new ManagerWrites(writeSocketOf(options.life.apiSocket), closing.signal),
-    live: onManager(liveSocketOf, "the manager's live state"),
+    manager: onManager(apiSocket, "the swarm's manager", { keepsIdle: true }),
+    writes: new ManagerWrites(writeSocketOf(apiSocket), closing.signal),
+    live: onManager(liveSocketOf(apiSocket), "the manager's live state"),
   };
   const servers = new Set<Server>();
   return {
@@ -247,18 +239,14 @@ async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
     case "network-owner":
       return engineElseManager(parts, exchange);
     case "network-create": {
-      const { bytes, document } = await readDocument(incoming);
+      const { document } = await readDocument(incoming);
       const creator = isSwarmNetwork(document) ? "swarm" : "engine";
       await refuseTakenName(parts, exchange, document, creator);
-      return creator === "swarm"
-        ? toManager(parts, exchange, bytes)
-        : createLocalNetwork(parts, exchange, bytes);
+      return creator === "swarm" ? toManager(parts, exchange) : createLocalNetwork(parts, exchange);
     }
     case "volume-create": {
-      const { bytes, document } = await readDocument(incoming);
-      return isClusterVolume(document)
-        ? toManager(parts, exchange, bytes)
-        : toEngine(parts, exchange, bytes);
+      const { document } = await readDocument(incoming);
+      return isClusterVolume(document) ? toManager(parts, exchange) : toEngine(parts, exchange);
     }
   }
 }
@@ -281,7 +269,7 @@ async function forwardMalformed(parts: ProxyParts, exchange: Exchange): Promise<
   return true;
 }
 
-async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array): Promise<void> {
+async function toEngine(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response, target, signal } = exchange;
   await auditCall(parts, incoming, target.path);
   if (await answerRemoteCall(parts, exchange)) return;
@@ -300,8 +288,8 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   await refuseNewerOptions(exchange, ping.version);
   const makesContainer = incoming.method === "POST" && target.path === "/containers/create";
   if (makesContainer) await parts.engineWrites?.flushNewImages(signal);
-  const attachments = body === undefined ? parts.networks?.()?.attachments : undefined;
-  if (attachments !== undefined && (await answerAttachedCall(parts, exchange, attachments))) return;
+  const attachments = parts.networks?.()?.attachments;
+  if (attachments && (await answerAttachedCall({ ...exchange, engine, ping, attachments }))) return;
   if (makesContainer) return forwardContainerCreate(exchange, engine, ping.version);
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
     return pruneVolumes(parts, exchange, engine, ping);
@@ -318,7 +306,7 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   const raising = raisingOf(target.version, ping.version, target.path, exchange.query);
   if (incoming.method === "GET" && raising) return answerRaised(exchange, engine, to, raising);
   if (await forwardEngineWrite(parts, exchange, engine, to)) return;
-  await forward(incoming, response, engine, to, { ...(body !== undefined && { body }), signal });
+  await forward(incoming, response, engine, to, { signal });
   // A service may wait for this plugin. A change at the engine's own socket shows within 20 s.
   if (incoming.method !== "GET" && target.path.startsWith("/plugins/")) {
     parts.networks?.()?.redescribe();
@@ -326,12 +314,9 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
 }
 
 /** An engine outside a swarm would blame that for refusing a multi-host plugin. */
-async function createLocalNetwork(
-  parts: ProxyParts,
-  exchange: Exchange,
-  body: Uint8Array,
-): Promise<void> {
+async function createLocalNetwork(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response, signal } = exchange;
+  const { bytes: body, document } = await readDocument(incoming);
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
   await refuseNewerOptions(exchange, ping.version);
@@ -340,7 +325,6 @@ async function createLocalNetwork(
   const answer = await engine.json({ method: "POST", target, headers, body, signal });
   const { message } = Object(answer.value) as Record<string, unknown>;
   if (parts.life.status().controlAvailable && message === SWARM_TEXTS.notActive) {
-    const { document } = await readDocument(incoming);
     const { Driver: driver } = Object(document) as Record<string, unknown>;
     const words = `legacy plugin ${driver} of type NetworkDriver is not supported in swarm mode`;
     throw new ClusterError("INVALID_ARGUMENT", words);

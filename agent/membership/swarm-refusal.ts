@@ -2,7 +2,7 @@
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import type { LocalNodeStatus } from "./lifecycle.ts";
+import type { LocalNodeStatus, NodeLife } from "./lifecycle.ts";
 
 /** Returns undefined if the local manager answers. */
 export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | undefined {
@@ -26,4 +26,9 @@ export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | und
       // A manager without an error is still starting.
       return unavailable(status.isManager ? "joining" : "notManager");
   }
+}
+
+export function requireManager({ life }: { readonly life: Pick<NodeLife, "status"> }): void {
+  const refusal = refusalOfSwarmRoute(life.status());
+  if (refusal !== undefined) throw refusal;
 }

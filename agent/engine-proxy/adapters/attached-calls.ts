@@ -34,9 +34,7 @@ import {
   attachmentsSettled,
   type ContainerAttachments,
   type Exchange,
-  engineOf,
   engineTarget,
-  type ProxyParts,
 } from "./exchange.ts";
 import {
   createContainer,
@@ -44,13 +42,15 @@ import {
   isOfDockerSwarm,
   isOurs,
   listOf,
+  tell,
 } from "./joint-calls.ts";
 
 type Attached = Awaited<ReturnType<ContainerAttachments["attach"]>>;
 
-interface Engine {
+interface Call extends Exchange {
   readonly engine: Upstream;
   readonly ping: EnginePing;
+  readonly attachments: ContainerAttachments;
 }
 
 const CALL = /^\/networks\/([^/]+)\/(connect|disconnect)\/?$/;
@@ -58,52 +58,41 @@ const START = /^\/containers\/[^/]+\/(?:re)?start\/?$/;
 const CONTAINER = /^\/containers\/(?:json|([^/]+)\/json)\/?$/;
 
 /** @returns false when only the engine handles the call */
-export async function answerAttachedCall(
-  parts: ProxyParts,
-  exchange: Exchange,
-  attachments: ContainerAttachments,
-): Promise<boolean> {
-  const { incoming, target } = exchange;
-  const engine = await engineOf(parts);
+export async function answerAttachedCall(call: Call): Promise<boolean> {
+  const { incoming, response, target, signal, engine, ping, attachments } = call;
   const method = incoming.method ?? "GET";
   if (method === "POST" && target.path === "/containers/create") {
-    await create(exchange, engine, attachments);
+    await create(call);
     return true;
   }
   const [, network, action] = CALL.exec(target.path) ?? [];
   if (method === "POST" && network !== undefined) {
-    await change(exchange, engine, attachments, decodedName(network), action === "connect");
+    await change(call, decodedName(network), action === "connect");
     return true;
   }
   if (method === "POST" && START.test(target.path)) {
-    const to = engineTarget(exchange, engine.ping);
-    await forward(incoming, exchange.response, engine.engine, to, { signal: exchange.signal });
+    await forward(incoming, response, engine, engineTarget(call, ping), { signal });
     // The engine's event may come after the container's next connection.
     attachments.look();
     return true;
   }
   if (method === "GET" && CONTAINER.test(target.path)) {
-    await describe(exchange, engine, attachments);
+    await describe(call);
     return true;
   }
   return false;
 }
 
-async function create(
-  exchange: Exchange,
-  { engine, ping }: Engine,
-  attachments: ContainerAttachments,
-): Promise<void> {
-  const { incoming, response, query, signal } = exchange;
-  const given = await readDocument(incoming);
-  const { document } = given;
+async function create(call: Call): Promise<void> {
+  const { incoming, response, query, signal, engine, ping, attachments } = call;
+  const { document } = await readDocument(incoming);
   const attached: Attached[] = [];
   const placements = new Map<string, Placement>();
   const containerName = query.get("name") ?? "";
   try {
     for (const network of networksAsked(document)) {
       // A full name wins over the start of an id.
-      if ((await localFound(exchange, engine, ping, network)) === "named") {
+      if ((await localFound(call, network)) === "named") {
         refuseAmbiguous(attachments, network);
         continue;
       }
@@ -121,11 +110,9 @@ async function create(
       attached.push(one);
       placements.set(network, one);
     }
-    if (attached.length === 0) {
-      return await forwardContainerCreate(exchange, engine, ping.version, given);
-    }
+    if (attached.length === 0) return await forwardContainerCreate(call, engine, ping.version);
     const placed = placedCreate(document, placements);
-    relayJson(response, await createContainer(exchange, engine, ping.version, placed));
+    relayJson(response, await createContainer(call, engine, ping.version, placed));
   } finally {
     for (const one of attached) one.settle();
   }
@@ -145,15 +132,13 @@ function aliasesOf(containerName: string, endpoint: unknown): readonly string[] 
   return [...new Set(names)].filter((name) => name !== "");
 }
 
-async function localFound(
-  { target, signal }: Exchange,
-  engine: Upstream,
-  ping: EnginePing,
-  network: string,
-): Promise<"named" | "begun" | "none"> {
-  const path = `/networks/${encodeURIComponent(network)}`;
+function ask({ target, signal, engine, ping }: Call, path: string): Promise<JsonAnswer> {
   const to = loweredTarget(target.version, path, "", ping.version);
-  const { status, value } = await engine.json({ method: "GET", target: to, signal });
+  return engine.json({ method: "GET", target: to, signal });
+}
+
+async function localFound(call: Call, network: string): Promise<"named" | "begun" | "none"> {
+  const { status, value } = await ask(call, `/networks/${encodeURIComponent(network)}`);
   if (status !== 200 || isOurs(value)) return "none";
   // A Docker Swarm's network counts as little as the start of an id: the cluster's own wins.
   return isNamed(value, network) && !isOfDockerSwarm(value) ? "named" : "begun";
@@ -169,18 +154,12 @@ function refuseAmbiguous(attachments: ContainerAttachments, name: string): void 
   throw new ClusterError("INVALID_ARGUMENT", words);
 }
 
-async function change(
-  exchange: Exchange,
-  { engine, ping }: Engine,
-  attachments: ContainerAttachments,
-  network: string,
-  connect: boolean,
-): Promise<void> {
-  const { incoming, response, signal, target } = exchange;
-  const { bytes, document } = await readDocument(incoming);
+async function change(call: Call, network: string, connect: boolean): Promise<void> {
+  const { incoming, response, signal, target, engine, ping, attachments } = call;
+  const { document } = await readDocument(incoming);
   const toEngine = (): Promise<void> =>
-    forward(incoming, response, engine, engineTarget(exchange, ping), { body: bytes, signal });
-  const local = await localFound(exchange, engine, ping, network);
+    forward(incoming, response, engine, engineTarget(call, ping), { signal });
+  const local = await localFound(call, network);
   if (local === "named") {
     refuseAmbiguous(attachments, network);
     return toEngine();
@@ -194,15 +173,15 @@ async function change(
       if (local === "begun") return toEngine();
       throw notFound("network", network);
     }
-    const from = await inspect(exchange, engine, ping, String(body["Container"] ?? ""));
+    const from = await inspect(call, String(body["Container"] ?? ""));
     const there = from.networks.find((name) => isEngineNetworkOf(name, overlay.id));
     const left = to(there ?? engineNetworkName(overlay.id), "disconnect");
-    const answer = await tell(exchange, engine, left, body);
+    const answer = await tell(call, engine, left, body);
     attachments.look();
     answerChange(response, answer);
     return;
   }
-  const container = await inspect(exchange, engine, ping, String(body["Container"] ?? ""));
+  const container = await inspect(call, String(body["Container"] ?? ""));
   const known = attachments.overlay(network);
   const there = container.networks.find((one) => known && isEngineNetworkOf(one, known.id));
   // A container that has not run yet gets the new endpoint in place of the old one.
@@ -229,25 +208,14 @@ async function change(
     // Engines keep an existing endpoint and silently drop the new one.
     if (there !== undefined) {
       const old = { Container: container.id, Force: true };
-      const answer = await tell(exchange, engine, to(there, "disconnect"), old);
+      const answer = await tell(call, engine, to(there, "disconnect"), old);
       if (answer.status >= 300) return answer;
     }
-    return tell(exchange, engine, to(place.engineNetwork, "connect"), placed);
+    return tell(call, engine, to(place.engineNetwork, "connect"), placed);
   };
   const answer = await connecting().finally(settle);
   await attachmentsSettled(attachments, signal);
   answerChange(response, answer);
-}
-
-async function tell(
-  { signal }: Exchange,
-  engine: Upstream,
-  target: string,
-  document: object,
-): ReturnType<Upstream["json"]> {
-  const body = Buffer.from(JSON.stringify(document));
-  const headers = { "content-type": "application/json", "content-length": body.length };
-  return engine.json({ method: "POST", target, headers, body, signal });
 }
 
 /** Answers as Docker does: an empty body on success. */
@@ -256,20 +224,15 @@ function answerChange(response: ServerResponse, answer: JsonAnswer): void {
   else relayJson(response, answer);
 }
 
-async function inspect(
-  { target, signal }: Exchange,
-  engine: Upstream,
-  ping: EnginePing,
-  container: string,
-): Promise<{
+interface Container {
   readonly id: string;
   readonly name: string;
   readonly networks: readonly string[];
   readonly hasRun: boolean;
-}> {
-  const path = `/containers/${encodeURIComponent(container)}/json`;
-  const to = loweredTarget(target.version, path, "", ping.version);
-  const { status, value } = await engine.json({ method: "GET", target: to, signal });
+}
+
+async function inspect(call: Call, container: string): Promise<Container> {
+  const { status, value } = await ask(call, `/containers/${encodeURIComponent(container)}/json`);
   if (status !== 200) throw new ClusterError("NOT_FOUND", `No such container: ${container}`);
   const { Id, Name, State, NetworkSettings } = value as {
     readonly Id: string;
@@ -282,22 +245,18 @@ async function inspect(
   return { id: Id, name: Name.replace(/^\//, ""), networks, hasRun };
 }
 
-async function describe(
-  exchange: Exchange,
-  { engine, ping }: Engine,
-  attachments: ContainerAttachments,
-): Promise<void> {
-  const { response, signal } = exchange;
+async function describe(call: Call): Promise<void> {
+  const { response, signal, engine, ping, attachments } = call;
   const overlayOf: OverlayOf = (name) => {
     const id = overlayOfEngineNetwork(name);
     if (id === undefined) return parseNodeLocalEngineName(name);
     return attachments.overlay(id as NetworkId);
   };
-  const given = await withEngineNetworks(exchange, { engine, ping }, overlayOf);
-  const tasks = taskFilterOf(given ?? exchange.query);
+  const given = await withEngineNetworks(call, overlayOf);
+  const tasks = taskFilterOf(given ?? call.query);
   const changed = tasks?.query ?? given;
-  const query = changed === undefined ? exchange.target.query : `?${changed}`;
-  const asked = { ...exchange, target: { ...exchange.target, query } };
+  const query = changed === undefined ? call.target.query : `?${changed}`;
+  const asked = { ...call, target: { ...call.target, query } };
   const target = engineTarget(asked, ping);
   const { status, value } = await engine.json({ method: "GET", target, signal });
   const renamed = Array.isArray(value)
@@ -315,8 +274,7 @@ type OverlayOf = Parameters<typeof withOverlayNames>[1];
  * @returns undefined without such a filter
  */
 async function withEngineNetworks(
-  { target, query, signal }: Exchange,
-  { engine, ping }: Engine,
+  { target, query, signal, engine, ping }: Call,
   overlayOf: OverlayOf,
 ): Promise<URLSearchParams | undefined> {
   if (!query.get("filters")?.includes('"network"')) return undefined;

@@ -18,7 +18,7 @@ import { askingOnce } from "../../images/lookups-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import { isResolvable } from "../../images/service-image.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
-import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { requireManager } from "../../membership/swarm-refusal.ts";
 import { notingRefusal } from "./audit-notes.ts";
 import {
   announce,
@@ -101,11 +101,6 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
 /** Returns `SKEPD` for an admin: skepd looks things up for an admin in its own name. */
 export function limitedCallerOf({ caller, isAdmin }: ProxyParts): ApiCaller {
   return caller.kind === "admin" || isAdmin ? SKEPD : caller;
-}
-
-function requireManager({ life }: ProxyParts): void {
-  const refusal = refusalOfSwarmRoute(life.status());
-  if (refusal !== undefined) throw refusal;
 }
 
 async function describeBuilds(

@@ -92,10 +92,8 @@ export function isOurs(network: unknown): boolean {
   return typeof labels === "object" && labels !== null && NETWORK_LABEL in labels;
 }
 
-export function idOf(network: unknown): unknown {
-  return typeof network === "object" && network !== null && "Id" in network
-    ? network.Id
-    : undefined;
+export function idOf(described: unknown): unknown {
+  return Object(described).Id;
 }
 
 export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promise<void> {
@@ -141,16 +139,14 @@ export async function forwardContainerCreate(
   exchange: Exchange,
   engine: Upstream,
   version: ApiVersion,
-  given?: { readonly bytes: Uint8Array; readonly document: unknown },
 ): Promise<void> {
   const { incoming, response, target, signal } = exchange;
   const to = loweredTarget(target.version, target.path, target.query, version);
   const asked = target.version;
   if (asked === undefined || isBefore(asked, "1.44") || !isBefore(version, "1.44")) {
-    const options = { ...(given !== undefined && { body: given.bytes }), signal };
-    return forward(incoming, response, engine, to, options);
+    return forward(incoming, response, engine, to, { signal });
   }
-  const { bytes, document } = given ?? (await readDocument(incoming));
+  const { bytes, document } = await readDocument(incoming);
   const lowered = lowerContainerCreate(document, version);
   if (lowered.connect.length === 0) {
     const body = lowered.document === document ? bytes : encode(lowered.document);
@@ -185,19 +181,12 @@ async function connectAll(
   created: unknown,
   connect: LoweredCreate["connect"],
 ): Promise<void> {
-  const id =
-    typeof created === "object" && created !== null && "Id" in created ? String(created.Id) : "";
+  const id = String(idOf(created) ?? "");
   const { target, signal } = exchange;
   for (const { network, endpoint } of connect) {
-    const body = encode({ Container: id, EndpointConfig: endpoint });
     const path = `/networks/${encodeURIComponent(network)}/connect`;
-    const answer = await engine.json({
-      method: "POST",
-      target: loweredTarget(target.version, path, "", version),
-      headers: { "content-type": "application/json", "content-length": body.length },
-      body,
-      signal,
-    });
+    const to = loweredTarget(target.version, path, "", version);
+    const answer = await tell(exchange, engine, to, { Container: id, EndpointConfig: endpoint });
     if (answer.status === 200) continue;
     const remove = loweredTarget(target.version, `/containers/${id}`, "?force=1&v=1", version);
     await engine.json({ method: "DELETE", target: remove, signal }).catch((error: unknown) => {
@@ -208,6 +197,17 @@ async function connectAll(
       `network ${network}: ${messageIn(answer, "")}`,
     );
   }
+}
+
+export function tell(
+  { signal }: Exchange,
+  engine: Upstream,
+  target: string,
+  document: object,
+): Promise<JsonAnswer> {
+  const body = encode(document);
+  const headers = { "content-type": "application/json", "content-length": body.length };
+  return engine.json({ method: "POST", target, headers, body, signal });
 }
 
 function encode(document: unknown): Buffer {

@@ -2,6 +2,7 @@
  * Holds swarm requests until the local manager has started, as dockerd does: scripts call the API
  * as soon as its socket exists.
  */
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
 
@@ -15,18 +16,12 @@ export async function managerToStart(
 ): Promise<void> {
   if (!isStarting(life.status())) return;
   const end = withTimeout(request.signal, MANAGER_START_MS);
-  if (end.aborted) return;
-  await new Promise<void>((resolve) => {
-    const finish = (): void => {
-      changes.close();
-      end.removeEventListener("abort", finish);
-      resolve();
-    };
-    const changes = life.onChange((status) => {
-      if (!isStarting(status)) finish();
-    });
-    end.addEventListener("abort", finish);
+  const { promise: started, resolve } = Promise.withResolvers<void>();
+  const changes = life.onChange((status) => {
+    if (!isStarting(status)) resolve();
   });
+  await untilAborted(started, end).catch(() => {});
+  changes.close();
 }
 
 function isStarting({ state, isManager, controlAvailable }: LocalNodeStatus): boolean {

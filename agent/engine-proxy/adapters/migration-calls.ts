@@ -5,7 +5,7 @@ import { NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { forward } from "../../http/forward-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
-import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { requireManager } from "../../membership/swarm-refusal.ts";
 import type { Exchange, NodeRoute, ProxyParts } from "./exchange.ts";
 
 export const MIGRATION_ROUTE: NodeRoute = {
@@ -19,8 +19,7 @@ export const MIGRATION_ROUTE: NodeRoute = {
 
 async function callNode(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, response, target, query, signal } = exchange;
-  const refusal = refusalOfSwarmRoute(parts.life.status());
-  if (refusal !== undefined) throw refusal;
+  requireManager(parts);
   const [node = "", ...call] = target.path.slice(NODES_PATH.length + 1).split("/");
   const found = await openNodeStream(parts.life, { "images-of": node }, signal);
   if (found === undefined) throw notFound("node", node);

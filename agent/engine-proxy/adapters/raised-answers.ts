@@ -34,8 +34,8 @@ export function headersOfRead(incoming: IncomingMessage): ReturnType<typeof endT
 
 /** Sends the lines of all sources as they come, each after `edit`. */
 export async function sendLines(
-  { response, signal }: Exchange,
-  contentType: string,
+  { response, signal }: Pick<Exchange, "response" | "signal">,
+  contentType: string | undefined,
   sources: readonly IncomingMessage[],
   edit: (line: string) => string,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { UPLOADS_PATH } from "../../../shared/features/access/uploads.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import type { Uploads } from "../../images/teams/uploads-driver.ts";
-import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
+import { requireManager } from "../../membership/swarm-refusal.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
 import type { Exchange, ExchangeOf, NodeRoute, ProxyParts } from "./exchange.ts";
@@ -61,8 +61,7 @@ function namesIn({ target }: Pick<Exchange, "target">): readonly string[] {
 }
 
 function uploadsOf({ life, images }: ProxyParts): Uploads {
-  const refusal = refusalOfSwarmRoute(life.status());
-  if (refusal !== undefined) throw refusal;
+  requireManager({ life });
   const uploads = images?.()?.uploads;
   if (uploads === undefined) throw new ClusterError("UNAVAILABLE", "this node keeps no images");
   return uploads;

@@ -2,12 +2,11 @@
  * Serves the socket of a task with `skep.api=monitor`. It asks skepd's whole API in the task's place,
  * with none of the task's headers and no body, and passes on the allowed part of the answer.
  */
-import { once } from "node:events";
-import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { Server } from "node:http";
 import { type Duplex, PassThrough } from "node:stream";
 import { ownErrors } from "../../../shared/node/owned/own-errors.ts";
 import { toDuplex } from "../../../shared/node/to-duplex.ts";
-import { mergeLines } from "../../engine-proxy/adapters/merge-lines.ts";
+import { sendLines } from "../../engine-proxy/adapters/raised-answers.ts";
 import { relay, relayJson } from "../../http/forward-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
 import { createLimitedServer, type TaskLimits } from "./limited-server.ts";
@@ -32,8 +31,9 @@ export function createMonitorServer(wholeApi: Server): Server {
         return relayJson(response, { ...answer, value });
       }
       const answer = await api.ask(request);
-      const hasEvents = shown.kind === "events" && answer.statusCode === OK;
-      await (hasEvents ? relayEvents(answer, response, signal) : relay(answer, response));
+      if (shown.kind !== "events" || answer.statusCode !== OK) return await relay(answer, response);
+      const show = (line: string): string => JSON.stringify(shownEvent(JSON.parse(line)));
+      await sendLines({ response, signal }, answer.headers["content-type"], [answer], show);
     } finally {
       socket.destroy();
     }
@@ -46,19 +46,4 @@ function connectTo(server: Server): Duplex {
   const [up, down] = [new PassThrough(), new PassThrough()];
   server.emit("connection", ownErrors(toDuplex(up, down)));
   return ownErrors(toDuplex(down, up));
-}
-
-async function relayEvents(
-  answer: IncomingMessage,
-  response: ServerResponse,
-  signal: AbortSignal,
-): Promise<void> {
-  // Events may stay silent, but the client waits for the head.
-  response.writeHead(OK, { "Content-Type": answer.headers["content-type"] }).flushHeaders();
-  await mergeLines([answer], async (lines) => {
-    const events = lines.split("\n").filter((line) => line !== "");
-    const shown = events.map((line) => `${JSON.stringify(shownEvent(JSON.parse(line)))}\n`);
-    if (!response.write(shown.join(""))) await once(response, "drain", { signal });
-  });
-  response.end();
 }
