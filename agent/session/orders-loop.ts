@@ -4,12 +4,12 @@ import type { Topic } from "../../shared/domain/topic.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
 import type { NodeTopics } from "./node-topic.ts";
 
-/** Resolves with the order's last report, and never rejects. */
+/** Resolves with the order's last report, if it has one, and never rejects. */
 export type Work<Order, Report> = (
   order: Order,
   signal: AbortSignal,
   onProgress: (report: Report) => void,
-) => Promise<Report>;
+) => Promise<Report | undefined>;
 
 /**
  * A withdrawn order's work is aborted, and its report is removed. A change of an order under the
@@ -32,7 +32,7 @@ export function carryOutOrders<Order extends object, Report extends object>(
     abortWith(end, [signal, stop.signal]);
     const during = end.signal;
     if (during.aborted) return;
-    const report = (row: Report): void => {
+    const report = (row: Report | undefined): void => {
       if (!during.aborted) reports.report(key, row);
     };
     report(await work(order, during, report));

@@ -15,6 +15,7 @@ import {
   WHOLE_LIST,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -55,8 +56,8 @@ export class CopiesLoop {
   #held: readonly string[] = [];
   #timer: Timer | undefined;
   /** Each of these two kinds of work waits for its predecessor. */
-  #listing: Promise<unknown> = Promise.resolve();
-  #measuring: Promise<unknown> = Promise.resolve();
+  readonly #listing = new SerialQueue();
+  readonly #measuring = new SerialQueue();
 
   constructor(ports: CopiesPorts) {
     this.#ports = ports;
@@ -137,10 +138,7 @@ export class CopiesLoop {
       return { identity: (await store.find(order.volume, signal))?.identity ?? MISSING };
     if (order.action === "confirm") return copies.measure(order, 1, signal);
     if (order.action === "measure") {
-      const run = (): Promise<Result> => copies.measure(order, Infinity, signal);
-      const mine = this.#measuring.then(run, run);
-      this.#measuring = mine;
-      return mine;
+      return this.#measuring.run(() => copies.measure(order, Infinity, signal));
     }
     await store.exclusively<unknown>(order.volume, () =>
       order.action === "delete"
@@ -160,13 +158,10 @@ export class CopiesLoop {
   }
 
   #list(signal: AbortSignal): Promise<Result> {
-    const run = async (): Promise<Result> => {
+    return this.#listing.run(async () => {
       this.#report((await this.#ports.disk?.copies.list(signal)) ?? new Map());
       return {};
-    };
-    const mine = this.#listing.then(run, run);
-    this.#listing = mine;
-    return mine;
+    });
   }
 
   #report(found: ReadonlyMap<string, readonly FoundCopy[]>): void {

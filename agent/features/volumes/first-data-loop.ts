@@ -1,6 +1,5 @@
 /** Watches the folders that the leader names, and reports when one first holds data. */
 
-import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   FIRST_DATA,
   type FirstData,
@@ -13,7 +12,8 @@ import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
-import type { NodeTopic, NodeTopics } from "../../session/node-topic.ts";
+import type { NodeTopics } from "../../session/node-topic.ts";
+import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
 import type { Disk } from "../../volumes/disk.ts";
 
 export interface FirstDataPorts {
@@ -34,46 +34,30 @@ const PAUSE_AFTER_ERROR_MS = 5_000;
 
 export class FirstDataLoop {
   readonly #ports: FirstDataPorts;
-  readonly #topic: NodeTopic<FirstData>;
-  /** By the order's key. */
-  readonly #watches = new Map<string, AbortController>();
+  readonly #stop = new AbortController();
 
   constructor(ports: FirstDataPorts) {
     this.#ports = ports;
-    this.#topic = ports.topics.follow(FIRST_DATA, (orders) => this.#apply(orders));
+    const watch: Work<FolderWatch, FirstData> = (order, signal) => this.#watch(order, signal);
+    carryOutOrders(ports.topics, FIRST_DATA, watch, this.#stop.signal);
   }
 
   stop(): void {
-    for (const watch of this.#watches.values()) watch.abort();
+    this.#stop.abort();
   }
 
-  #apply(orders: Rows<FolderWatch>): void {
-    for (const [key, watch] of this.#watches) {
-      if (orders.has(key)) continue;
-      watch.abort();
-      this.#watches.delete(key);
-      this.#topic.report(key, undefined);
-    }
-    for (const [key, order] of orders) {
-      if (this.#watches.has(key)) continue;
-      const watch = new AbortController();
-      this.#watches.set(key, watch);
-      void this.#watch(key, order, watch.signal);
-    }
-  }
-
-  async #watch(key: string, order: FolderWatch, signal: AbortSignal): Promise<void> {
+  async #watch(order: FolderWatch, signal: AbortSignal): Promise<FirstData | undefined> {
     const { folderIdentity, clock, logger } = this.#ports;
     while (!signal.aborted) {
       let pauseMs = PAUSE_AFTER_ERROR_MS;
       try {
         const path = await this.#pathOf(order, signal);
-        if (path === undefined) return;
+        if (path === undefined) break;
         const identity = await folderIdentity(path, signal);
-        if (identity === SHARED) return;
+        if (identity === SHARED) break;
         const { hasData, files } = await this.#search(path, order, identity, signal);
-        if (hasData && !signal.aborted) this.#topic.report(key, { identity });
-        if (hasData || order.hasEnded) return;
+        if (hasData) return { identity };
+        if (order.hasEnded) break;
         pauseMs = PAUSE_MS + files * PAUSE_PER_FILE_MS;
       } catch (error) {
         // A mount that does not answer has a problem of its own.
@@ -81,6 +65,7 @@ export class FirstDataLoop {
       }
       await sleep(clock, pauseMs, signal);
     }
+    return undefined;
   }
 
   async #pathOf(
