@@ -75,7 +75,7 @@ export class BroughtImages implements PullRecords {
       logger.debug({ image, error: messageOf(error) }, "cannot record a pull, so the image stays");
       return undefined;
     };
-    const before = await this.#list(signal).catch(unrecorded);
+    const before = await listImages(engine, signal).catch(unrecorded);
     const fromMs = clock.now();
     const own = { key: keyOf(image), fromMs, untilMs: Infinity, hasEvent: false, isShared: false };
     this.#pulls = [...this.#pulls.filter((one) => one.untilMs > fromMs - LATE_EVENT_MS), own];
@@ -144,7 +144,7 @@ export class BroughtImages implements PullRecords {
     const before = await this.#open();
     if (before.size === 0) return undefined;
     const used = new Set([...needed, ...(await imagesWithContainer(engine, signal))]);
-    const images = await this.#list(signal);
+    const images = await listImages(engine, signal);
     const view = { images, used, dropped, now: clock.now(), lifeMs };
     const { ledger, expired } = planSweep(before, view);
     await this.#save(ledger);
@@ -152,10 +152,6 @@ export class BroughtImages implements PullRecords {
     if (image === undefined) return undefined;
     const isGone = await removeNames(engine, image.Id, referencesOf(image), logger, signal);
     return { id: image.Id, isGone };
-  }
-
-  #list(signal: AbortSignal): Promise<readonly EngineImage[]> {
-    return this.#options.engine.call("GET", "/images/json", { query: { all: true } }, signal);
   }
 
   #change(change: (ledger: Ledger) => Ledger): Promise<void> {
@@ -187,6 +183,10 @@ export class BroughtImages implements PullRecords {
       logger.warn({ file, error: messageOf(error) }, "cannot record the images that Skep pulled");
     }
   }
+}
+
+export function listImages(engine: EngineClient, signal: AbortSignal): Promise<EngineImage[]> {
+  return engine.call("GET", "/images/json", { query: { all: true } }, signal);
 }
 
 export async function imagesWithContainer(

@@ -13,8 +13,8 @@ import { type Instant, nextTick } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { LoopPorts } from "../../shared/util/loop-ports.ts";
-import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
+import { byDigest } from "./image-names.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
@@ -201,12 +201,6 @@ export class ClusterImages {
 
   /** @returns the names of the images by digest */
   async #inUse(): Promise<ReadonlyMap<Digest, string>> {
-    const names = await this.#readUsed();
-    return new Map(
-      names.flatMap((name) => {
-        const digest = parseDigest(parseImageReference(name).digest ?? "");
-        return digest === undefined ? [] : [[digest, name] as const];
-      }),
-    );
+    return byDigest(await this.#readUsed());
   }
 }

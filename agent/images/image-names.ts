@@ -1,4 +1,5 @@
 /** Names of the images that a node's engine takes from its own skepd. */
+import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 
@@ -51,4 +52,14 @@ export function copyName(image: string, id: string): string {
 
 export function isCopyName(name: string): boolean {
   return name.startsWith(`${COPY_HOST}/`);
+}
+
+/** Leaves out the names without a digest. Of several with one digest, the last counts. */
+export function byDigest(names: readonly string[]): ReadonlyMap<Digest, string> {
+  return new Map(
+    names.flatMap((name) => {
+      const digest = parseDigest(parseImageReference(name).digest ?? "");
+      return digest === undefined ? [] : [[digest, name] as const];
+    }),
+  );
 }

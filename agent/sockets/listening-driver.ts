@@ -13,15 +13,17 @@ export async function isAnyPortTaken(
 ): Promise<boolean> {
   const protocols = [...new Set(ports.map(({ protocol }) => protocol))];
   const files = protocols.flatMap((protocol) => [protocol, `${protocol}6`]);
-  const tables = await Promise.all(files.map((file) => linesOf(pid, file)));
-  const listening = listeningPorts(tables.join("\n"));
+  const listening = await listeningIn(pid, files);
   return ports.some((port) => isListening(listening, port));
 }
 
-async function linesOf(pid: string, file: string): Promise<string> {
-  // A system may lack IPv6, or /proc. The task's start then finds out by itself.
-  const text = await readFile(`/proc/${pid}/net/${file}`, "utf8").catch(() => "");
-  return text.replaceAll(/^/gm, `/proc/net/${file}:`);
+async function listeningIn(pid: number | string, files: string[]): Promise<ListeningPorts> {
+  const tables = files.map(async (file) => {
+    // The process may have ended, and a system may lack IPv6 or /proc.
+    const text = await readFile(`/proc/${pid}/net/${file}`, "utf8").catch(() => "");
+    return text.replaceAll(/^/gm, `/proc/net/${file}:`);
+  });
+  return listeningPorts((await Promise.all(tables)).join("\n"));
 }
 
 /** False for an engine in a virtual machine, whose numbers name other processes here. */
@@ -41,10 +43,5 @@ export async function tcpSocketCountsOf(pid: number): Promise<string> {
 
 /** Returns the TCP ports of a process's network namespace. */
 export async function tcpPortsOf(pid: number): Promise<ListeningPorts> {
-  const tables = ["tcp", "tcp6"].map(async (name) => {
-    // The process may have ended, or the kernel has no IPv6.
-    const table = await readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "");
-    return table.replace(/^/gm, `/proc/net/${name}:`);
-  });
-  return listeningPorts((await Promise.all(tables)).join("\n"));
+  return listeningIn(pid, ["tcp", "tcp6"]);
 }

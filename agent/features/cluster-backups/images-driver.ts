@@ -1,8 +1,8 @@
 /** Puts the built images that services use into the cluster's repository. */
+
 import { createHash } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import type { ClusterBackupOrder } from "../../../shared/features/cluster-backups/backups-topic.ts";
 import {
   IMAGES_FOLDER,
@@ -13,6 +13,7 @@ import { shortSnapshotId } from "../../../shared/features/volume-backups/backups
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
+import { byDigest } from "../../images/image-names.ts";
 import type { Images } from "../../images/images-driver.ts";
 import { HOST_IMAGE } from "../../runtime/process/process-plan.ts";
 import { refusal } from "../../volumes/volume-store-driver.ts";
@@ -71,22 +72,13 @@ function unpinnedWarnings({ current }: UsedImages): readonly string[] {
   return names.length === 0 ? [] : [`${what}: ${names.join(", ")}`];
 }
 
-function byDigest(names: readonly string[]): ReadonlyMap<Digest, string> {
-  return new Map(
-    names.toSorted().flatMap((name) => {
-      const digest = parseDigest(parseImageReference(name).digest ?? "");
-      return digest === undefined ? [] : [[digest, name] as const];
-    }),
-  );
-}
-
 /** An image that no manager keeps comes from a registry. */
 async function findImages({ images, used }: ImagesJob, signal: AbortSignal): Promise<Found> {
   const current = byDigest(used.current);
   const index: SavedImage[] = [];
   const contents = new Map<Digest, number>();
   const warnings: string[] = [];
-  for (const [digest, name] of byDigest([...used.all, ...used.current])) {
+  for (const [digest, name] of byDigest([...used.all, ...used.current].sort())) {
     if (!(await images.has(name, signal))) continue;
     const source = images.kept.find((image) => image.digest === digest)?.source ?? "";
     try {

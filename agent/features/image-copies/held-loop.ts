@@ -21,7 +21,7 @@ import type { EngineClient } from "../../engine/client-driver.ts";
 import { imagePath, isImageId } from "../../engine/image-reference.ts";
 import { type InspectedImage, lacksLayers } from "../../engine/partial-images.ts";
 import { keyOf } from "../../images/brought.ts";
-import { removeNames } from "../../images/brought-driver.ts";
+import { listImages, removeNames } from "../../images/brought-driver.ts";
 import { isCopyName } from "../../images/image-names.ts";
 import type { Images } from "../../images/images-driver.ts";
 import { digestsOf, type EngineImage } from "../../images/record-origins.ts";
@@ -176,16 +176,12 @@ export class HeldImages {
   /** Removes the forgotten images that came from other nodes. */
   async removeForgotten(isArriving: () => boolean): Promise<void> {
     const { logger, signal } = this.#node;
-    for (const { Id, RepoTags } of await this.#list()) {
+    for (const { Id, RepoTags } of await listImages(this.#engine, signal)) {
       const names = RepoTags?.filter(isCopyName) ?? [];
       if (names.length === 0 || isArriving()) continue;
       if ([...this.#records.values()].some(({ held }) => held.id === Id)) continue;
       await removeNames(this.#engine, Id, names, logger, signal);
     }
-  }
-
-  #list(): Promise<readonly EngineImage[]> {
-    return this.#engine.call("GET", "/images/json", { query: { all: true } }, this.#node.signal);
   }
 
   async #pass(): Promise<Instant | null> {
@@ -225,7 +221,8 @@ export class HeldImages {
     }
     const running = new Set(worker.running().map((id) => worker.lastSeenOf(id)?.imageId));
     const idle = ofTags.filter(([, { held }]) => !running.has(held.id));
-    const present = new Set(idle.length > 0 ? (await this.#list()).map(({ Id }) => Id) : []);
+    const listed = idle.length > 0 ? await listImages(this.#engine, this.#node.signal) : [];
+    const present = new Set(listed.map(({ Id }) => Id));
     for (const [image, { held }] of idle)
       if (!present.has(held.id) && this.get(image) === held) this.set(image, undefined);
     this.#checkedMs = clock.now();

@@ -7,13 +7,13 @@ import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { EngineError } from "../../engine/client-driver.ts";
 import { imagePath, parseImageReference } from "../../engine/image-reference.ts";
 import { flushEngine, hasContainerdStore } from "../../engine/storage-driver.ts";
 import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
 import { isSuspect, makesImages } from "../../engine/writes/write-note.ts";
 import { referencesOf } from "../brought.ts";
-import { removeNames } from "../brought-driver.ts";
+import { listImages, removeNames } from "../brought-driver.ts";
 import type { EngineImage } from "../record-origins.ts";
 import { emptyFilledVolumes } from "./filled-volumes-driver.ts";
 import { loadArchive, removeLooseLayers } from "./loose-layers-driver.ts";
@@ -21,10 +21,6 @@ import { loadArchive, removeLooseLayers } from "./loose-layers-driver.ts";
 /** An export's errors for a layer that lacks data. Others, such as a full disk, say nothing about the image. */
 const TORN_LAYER =
   /checksum failed|could not verify|digest did not match|unexpected EOF|overlay.*(no such file|invalid argument|too many levels)/i;
-
-function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly EngineImage[]> {
-  return engine.call("GET", "/images/json", { query: { all: true } }, signal);
-}
 
 /** Exports take minutes, in which a build at the engine's socket may take an image's tag. */
 async function currentImage(
