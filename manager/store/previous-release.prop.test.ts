@@ -10,7 +10,7 @@ import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { batchOf } from "./entry-level.ts";
 import { imageChunks, readImage } from "./image.ts";
 import { storable } from "./previous-release.ts";
-import { KINDS } from "./schema.ts";
+import { CODECS } from "./schema.ts";
 import { State } from "./state.ts";
 import { storeForTest } from "./testing.ts";
 
@@ -41,7 +41,7 @@ const stored = { id: "a", meta: META };
 
 const OBJECTS = {
   cluster: over(clusterForTest(), { claims, spec: record({ Labels }) }, ["spec"]),
-  mountRecord: over(KINDS.mountRecord.decode({ ...stored, name: "data" }), {
+  mountRecord: over(CODECS.mountRecord.decode({ ...stored, name: "data" }), {
     otherNames: list(fc.constantFrom("logs", "/srv/files"), 1),
     writers: fc.constantFrom("one", "several"),
     isPinned: marked,
@@ -75,7 +75,7 @@ async function write(level, table, object) {
   const { store, entries } = await storeAt(level);
   await store.update((tx) => tx.create(table, object));
   const [{ create }] = skep.v1.StoreBatch.decode(batchOf(entries.at(-1).data)).actions;
-  const logged = KINDS[table].decode(create[table]);
+  const logged = CODECS[table].decode(create[table]);
   return { store, logged, read: store.view((tx) => tx.get(table, object.id)) };
 }
 
@@ -93,7 +93,9 @@ describe.each(Object.entries(OBJECTS))("an object of the kind %s", (table, objec
       expect(later.flatMap((field) => valuesOf(logged, field))).toEqual([]);
       expect(JSON.stringify(logged)).not.toContain("SharesHome");
       // A repair and a snapshot pass the stored form through the codec once more.
-      expect(KINDS[table].encode(storable(table, logged, 7))).toEqual(KINDS[table].encode(logged));
+      expect(CODECS[table].encode(storable(table, logged, 7))).toEqual(
+        CODECS[table].encode(logged),
+      );
       const restored = await readImage(Readable.from(store.image().chunks()));
       expect(restored.get(table, object.id)).toEqual(read);
     }));

@@ -1,69 +1,10 @@
 /**
- * The table of stored kinds: each kind's level, codec, indexes and events. The store, its snapshots,
- * plans and Docker's events all follow from it.
+ * The table of stored kinds: each kind's level and indexes. The store, its snapshots and plans all
+ * follow from it.
  */
 
 import type { skep } from "../../proto/messages.ts";
-import {
-  decodeAccess,
-  decodeAuditRecord,
-  decodeBackupDrill,
-  decodeBackupRepository,
-  decodeCluster,
-  decodeClusterBackup,
-  decodeConfig,
-  decodeHostCertificate,
-  decodeLastingVolume,
-  decodeMountRecord,
-  decodeNetwork,
-  decodeNode,
-  decodeOwnedStack,
-  decodeOwnedVolume,
-  decodePreviewSettings,
-  decodeReceiver,
-  decodeSecret,
-  decodeService,
-  decodeSpecRevision,
-  decodeStackCommand,
-  decodeStackOrigin,
-  decodeStackVariables,
-  decodeStackVersion,
-  decodeTask,
-  decodeUploadedImage,
-  decodeVolumeBackup,
-  decodeVolumeCopy,
-  decodeVolumeHome,
-  decodeVolumeMove,
-  encodeAccess,
-  encodeAuditRecord,
-  encodeBackupDrill,
-  encodeBackupRepository,
-  encodeCluster,
-  encodeClusterBackup,
-  encodeConfig,
-  encodeHostCertificate,
-  encodeLastingVolume,
-  encodeMountRecord,
-  encodeNetwork,
-  encodeNode,
-  encodeOwnedStack,
-  encodeOwnedVolume,
-  encodePreviewSettings,
-  encodeReceiver,
-  encodeSecret,
-  encodeService,
-  encodeSpecRevision,
-  encodeStackCommand,
-  encodeStackOrigin,
-  encodeStackVariables,
-  encodeStackVersion,
-  encodeTask,
-  encodeUploadedImage,
-  encodeVolumeBackup,
-  encodeVolumeCopy,
-  encodeVolumeHome,
-  encodeVolumeMove,
-} from "../../shared/domain/gen/objects.ts";
+import * as generated from "../../shared/domain/gen/objects.ts";
 import { fixedAddressesOf } from "../../shared/domain/network/fixed-addresses.ts";
 import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
@@ -85,7 +26,13 @@ import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { asStored, migrated } from "./migrated.ts";
 import { storageKeys } from "./mounters.ts";
-import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
+import {
+  EVENT_TABLES,
+  type EventTable,
+  type Indexes,
+  type TableName,
+  type Tables,
+} from "./types.ts";
 import { sourceKey, sourceKeys } from "./volume-patterns.ts";
 
 export interface IndexRule<T> {
@@ -101,11 +48,7 @@ interface Kind<T extends TableName> {
   readonly level?: number;
   /** One object, for messages. */
   readonly noun: string;
-  readonly encode: (value: Tables[T]) => NonNullable<Messages[T]>;
-  readonly decode: (wire: NonNullable<Messages[T]>) => Tables[T];
   readonly indexes: { readonly [I in Indexes[T]]: IndexRule<Tables[T]> };
-  /** Whether `docker events` reports its changes. */
-  readonly events: T extends EventTable ? true : false;
   /** The fields of its `spec`, which have levels too. */
   readonly spec?: Shape;
 }
@@ -156,8 +99,6 @@ export const EVERY_STOPPING = "/";
 export const KINDS: { readonly [T in TableName]: Kind<T> } = {
   node: {
     noun: "a node",
-    encode: encodeNode,
-    decode: decodeNode,
     indexes: {
       name: {
         keys: (node) => [nameKey(node.description?.hostname)],
@@ -176,13 +117,10 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         same: (before, after) => before.description === after.description,
       },
     },
-    events: true,
     spec: NODE_SPEC,
   },
   service: {
     noun: "a service",
-    encode: encodeService,
-    decode: decodeService,
     indexes: {
       name: named,
       network: ofSpec((spec) =>
@@ -207,13 +145,10 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,
       },
     },
-    events: true,
     spec: SERVICE_SPEC,
   },
   task: {
     noun: "a task",
-    encode: encodeTask,
-    decode: decodeTask,
     indexes: {
       service: single((task) => task.serviceId),
       node: {
@@ -226,44 +161,29 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         same: (before, after) => isWanted(before) && isWanted(after),
       },
     },
-    events: false,
   },
   network: {
     noun: "a network",
-    encode: encodeNetwork,
-    decode: decodeNetwork,
     indexes: { name: named },
-    events: true,
     spec: NETWORK_SPEC,
   },
   cluster: {
     noun: "a swarm",
-    encode: encodeCluster,
-    decode: decodeCluster,
     indexes: { name: named },
-    events: false,
     spec: SWARM_SPEC,
   },
   secret: {
     noun: "a secret",
-    encode: encodeSecret,
-    decode: decodeSecret,
     indexes: { name: newestNamed },
-    events: true,
     spec: SECRET_SPEC,
   },
   config: {
     noun: "a config",
-    encode: encodeConfig,
-    decode: decodeConfig,
     indexes: { name: newestNamed },
-    events: true,
     spec: SECRET_SPEC,
   },
   specRevision: {
     noun: "a version of a service",
-    encode: encodeSpecRevision,
-    decode: decodeSpecRevision,
     indexes: {
       service: single((revision) => revision.serviceId),
       source: {
@@ -271,166 +191,102 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         same: (before, after) => before.spec === after.spec,
       },
     },
-    events: false,
   },
   volumeHome: {
     noun: "the home of a volume",
-    encode: encodeVolumeHome,
-    decode: decodeVolumeHome,
     indexes: { node: single((home) => home.nodeId) },
-    events: false,
   },
   volumeBackup: {
     noun: "the backups of a volume",
-    encode: encodeVolumeBackup,
-    decode: decodeVolumeBackup,
     indexes: {},
-    events: false,
   },
   volumeMove: {
     noun: "the move of a volume",
-    encode: encodeVolumeMove,
-    decode: decodeVolumeMove,
     indexes: {
       volume: {
         keys: (move) => move.volumes.map(({ name }) => name),
         same: (before, after) => before.volumes === after.volumes,
       },
     },
-    events: false,
   },
   stackVersion: {
     noun: "a version of a stack",
-    encode: encodeStackVersion,
-    decode: decodeStackVersion,
     indexes: { stack: single((version) => version.stack) },
-    events: false,
   },
   hostCertificate: {
     noun: "the certificate of a site",
-    encode: encodeHostCertificate,
-    decode: decodeHostCertificate,
     indexes: {},
-    events: false,
   },
   receiver: {
     noun: "a receiver of notifications",
-    encode: encodeReceiver,
-    decode: decodeReceiver,
     indexes: {},
-    events: false,
   },
   volumeCopy: {
     noun: "a copy of a volume",
-    encode: encodeVolumeCopy,
-    decode: decodeVolumeCopy,
     indexes: { volume: single((copy) => copy.volume), node: single((copy) => copy.nodeId) },
-    events: false,
   },
   lastingVolume: {
     noun: "the volume of a removed service",
-    encode: encodeLastingVolume,
-    decode: decodeLastingVolume,
     indexes: { source: single(({ name }) => sourceKey(name)) },
-    events: false,
   },
   backupRepository: {
     noun: "a repository of backups",
-    encode: encodeBackupRepository,
-    decode: decodeBackupRepository,
     indexes: {
       place: single((repository) => repository.place),
       volume: single((repository) => repository.volume),
     },
-    events: false,
   },
   clusterBackup: {
     noun: "the schedule of the cluster's backups",
-    encode: encodeClusterBackup,
-    decode: decodeClusterBackup,
     indexes: {},
-    events: false,
   },
   backupDrill: {
     noun: "a drill of the backups",
-    encode: encodeBackupDrill,
-    decode: decodeBackupDrill,
     indexes: {},
-    events: false,
   },
   access: {
     noun: "a login",
-    encode: encodeAccess,
-    decode: decodeAccess,
     indexes: { name: single((access) => nameKey(access.name)) },
-    events: false,
   },
   ownedStack: {
     noun: "a team's stack",
-    encode: encodeOwnedStack,
-    decode: decodeOwnedStack,
     indexes: { owner: single(({ owner }) => owner) },
-    events: false,
   },
   previewSettings: {
     noun: "the settings of a stack's previews",
-    encode: encodePreviewSettings,
-    decode: decodePreviewSettings,
     indexes: {},
-    events: false,
   },
   ownedVolume: {
     noun: "a team's volume",
-    encode: encodeOwnedVolume,
-    decode: decodeOwnedVolume,
     indexes: { form: single(({ id }) => (id.includes("#") ? "pattern" : "name")) },
-    events: false,
   },
   uploadedImage: {
     noun: "an uploaded image",
-    encode: encodeUploadedImage,
-    decode: decodeUploadedImage,
     indexes: { owner: single((image) => image.owner) },
-    events: false,
   },
   auditRecord: {
     noun: "the audit",
-    encode: encodeAuditRecord,
-    decode: decodeAuditRecord,
     indexes: {},
-    events: false,
   },
   stackOrigin: {
     noun: "the record of a stack's git repository",
-    encode: encodeStackOrigin,
-    decode: decodeStackOrigin,
     indexes: {},
-    events: false,
   },
   mountRecord: {
     noun: "the record of a mount's data",
-    encode: encodeMountRecord,
-    decode: decodeMountRecord,
     indexes: {
       service: single((record) => record.service),
       stack: single((record) => record.stack),
       storage: single((record) => record.name),
     },
-    events: false,
   },
   stackCommand: {
     noun: "the order of a stack's deploys",
-    encode: encodeStackCommand,
-    decode: decodeStackCommand,
     indexes: { stack: single((command) => command.stack) },
-    events: false,
   },
   stackVariables: {
     noun: "a stack's variables",
-    encode: encodeStackVariables,
-    decode: decodeStackVariables,
     indexes: {},
-    events: false,
   },
 };
 
@@ -447,11 +303,31 @@ export function tableNamed(name: string): TableName {
 }
 
 export function hasEvents(table: TableName): table is EventTable {
-  return KINDS[table].events;
+  return EVENT_TABLES.includes(table as EventTable);
 }
 
+interface Codec<T extends TableName> {
+  readonly encode: (value: Tables[T]) => NonNullable<Messages[T]>;
+  readonly decode: (wire: NonNullable<Messages[T]>) => Tables[T];
+}
+
+type NamedCodecs<Way extends keyof Codec<TableName>> = {
+  readonly [T in TableName as `${Way}${Capitalize<T>}`]: Codec<T>[Way];
+};
+
+// Fails to compile unless each kind's message has its name, as `VolumeHome` for `volumeHome`.
+generated satisfies NamedCodecs<"encode"> & NamedCodecs<"decode">;
+
+export const CODECS = Object.fromEntries(
+  TABLE_NAMES.map((table) => {
+    const name = (table.charAt(0).toUpperCase() + table.slice(1)) as Capitalize<TableName>;
+    // biome-ignore lint/performance/noDynamicNamespaceImportAccess: the store uses every codec
+    return [table, { encode: generated[`encode${name}`], decode: generated[`decode${name}`] }];
+  }),
+) as { readonly [T in TableName]: Codec<T> };
+
 export function encodeStoreObject<T extends TableName>(table: T, object: Tables[T]): Messages {
-  return { [table]: KINDS[table].encode(asStored(object)) };
+  return { [table]: CODECS[table].encode(asStored(object)) };
 }
 
 /** Throws for an object that an index can't read. */
@@ -468,5 +344,5 @@ export function decodeStoreObject(wire: Messages): Row {
   if (table === undefined) {
     throw new ClusterError("DATA_LOSS", "store object: of a kind that this version does not know");
   }
-  return { table, object: migrated(table, KINDS[table].decode(wire[table] as never)) } as Row;
+  return { table, object: migrated(table, CODECS[table].decode(wire[table] as never)) } as Row;
 }

@@ -70,7 +70,8 @@ export interface Tables {
 
 export type TableName = keyof Tables;
 /** The kinds whose changes are Docker's events. */
-export type EventTable = "node" | "service" | "network" | "secret" | "config";
+export const EVENT_TABLES = ["node", "service", "network", "secret", "config"] as const;
+export type EventTable = (typeof EVENT_TABLES)[number];
 export type IdOf<T extends TableName> = Tables[T]["id"];
 
 /** Lookups return objects ordered by id. */
