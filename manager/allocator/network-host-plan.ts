@@ -7,6 +7,7 @@ import { isEdge } from "../../shared/domain/nodes/edge-nodes.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import type { AllocatorView } from "./allocator-view.ts";
 import { attachmentsOf, NO_HOST } from "./network-hosts.ts";
 import type { Outcome } from "./retry-queue.ts";
@@ -90,16 +91,6 @@ function sameAttachments(
   a: readonly NetworkAttachment[],
   b: readonly NetworkAttachment[],
 ): boolean {
-  return (
-    a.length === b.length &&
-    a.every((one, at) => {
-      const other = b[at];
-      return (
-        other !== undefined &&
-        one.networkId === other.networkId &&
-        one.addresses.length === other.addresses.length &&
-        one.addresses.every((address, i) => address === other.addresses[i])
-      );
-    })
-  );
+  const held = ({ networkId, addresses }: NetworkAttachment) => [networkId, addresses];
+  return isSame(a.map(held), b.map(held));
 }

@@ -1,8 +1,8 @@
 /** Builds what agents know of the cluster. */
+import { isDeepStrictEqual } from "node:util";
 import type { skep } from "../../proto/messages.ts";
 import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import type { Cluster, Node } from "../../shared/domain/objects.ts";
-import { isSame } from "../../shared/util/is-same.ts";
 import { trustedRoots } from "../ca/root-rotation.ts";
 import type { Consensus, RaftMember } from "../raft/consensus.ts";
 import { theCluster } from "../store/the-cluster.ts";
@@ -55,7 +55,7 @@ export class ClusterViews {
   refresh(): boolean {
     const before = this.#common;
     const after = this.#read();
-    if (before !== undefined && sameCommonView(before, after)) return false;
+    if (isDeepStrictEqual(before, after)) return false;
     this.#common = after;
     return true;
   }
@@ -96,18 +96,6 @@ export function sameView(a: AgentView, b: AgentView): boolean {
     a.desiredRole === b.desiredRole &&
     a.renewCertificate === b.renewCertificate &&
     Buffer.compare(a.nodeSpecJson, b.nodeSpecJson) === 0
-  );
-}
-
-function sameCommonView(a: CommonView, b: CommonView): boolean {
-  return (
-    a.heartbeatPeriodMs === b.heartbeatPeriodMs &&
-    a.clusterId === b.clusterId &&
-    a.discardsAnonymousVolumes === b.discardsAnonymousVolumes &&
-    Buffer.compare(a.rootCaPem, b.rootCaPem) === 0 &&
-    Buffer.compare(a.logDriverJson, b.logDriverJson) === 0 &&
-    Buffer.compare(a.logLimitJson, b.logLimitJson) === 0 &&
-    isSame(a.managers, b.managers)
   );
 }
 

@@ -3,6 +3,7 @@ import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
 import { fnv1a } from "../../shared/util/fnv.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 import type { Room } from "./filters.ts";
 import type { GenericStock } from "./generic-resources.ts";
 import { choose, release, withdraw } from "./generic-resources.ts";
@@ -100,15 +101,12 @@ export class SchedulerNode {
   occupyHostPorts(ports: readonly string[]): void {
     if (ports.length === 0) return;
     this.#hostPorts ??= new Map();
-    for (const port of ports) this.#hostPorts.set(port, (this.#hostPorts.get(port) ?? 0) + 1);
+    for (const port of ports) tally(this.#hostPorts, port, 1);
   }
 
   freeHostPorts(ports: readonly string[]): void {
-    for (const port of ports) {
-      const users = (this.#hostPorts?.get(port) ?? 0) - 1;
-      if (users > 0) this.#hostPorts?.set(port, users);
-      else this.#hostPorts?.delete(port);
-    }
+    if (this.#hostPorts === undefined) return;
+    for (const port of ports) tally(this.#hostPorts, port, -1);
   }
 }
 

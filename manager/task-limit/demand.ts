@@ -89,11 +89,7 @@ export function heldServices(tx: ReadTx, max: number): ReadonlyMap<ServiceId, He
   return new Map();
 }
 
-export function heldText(held: Held, limit: TaskLimit): string {
-  return heldSentence(held, limit);
-}
-
-function heldSentence({ service, tasks, share }: Held, limit: TaskLimit): string {
+export function heldText({ service, tasks, share }: Held, limit: TaskLimit): string {
   const fact = `service ${service.spec.Name} asks for ${tasks} tasks and gets no new ones beyond ${share}`;
   const next = `Scale it down or remove it, ${howToRaise(limit)}`;
   return `${fact}, because ${limitText(limit)}. ${next}`;
@@ -105,7 +101,7 @@ const MAX_WARNINGS = 5;
 /** One line for each of the largest held services. */
 export function heldWarnings(tx: ReadTx, limit: TaskLimit): readonly string[] {
   const held = [...heldServices(tx, limit.max).values()].reverse();
-  const lines = held.slice(0, MAX_WARNINGS).map((one) => heldSentence(one, limit));
+  const lines = held.slice(0, MAX_WARNINGS).map((one) => heldText(one, limit));
   const more = held.length - lines.length;
   return more === 0 ? lines : [...lines, `${more} more services get fewer tasks than they ask for`];
 }

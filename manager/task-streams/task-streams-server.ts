@@ -18,6 +18,7 @@ import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
 import { type NodeId, newId, type TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import { tally } from "../../shared/util/tally.ts";
 import type { Control } from "../control/control-server.ts";
 import type { HandOver } from "./hand-over-driver.ts";
 import {
@@ -166,9 +167,8 @@ export class TaskStreams {
 
   /** Only these streams need no partner, so a node could otherwise open one for each call it may have. */
   #admitToImages({ nodeId, role }: Caller & { kind: "node" }): (stream: NodeStream) => void {
-    const count = (): number => this.#imageStreams.get(nodeId) ?? 0;
     const { streams } = CALLER_LIMITS[role];
-    if (count() >= streams) {
+    if ((this.#imageStreams.get(nodeId) ?? 0) >= streams) {
       const message = `node ${nodeId} has ${streams} streams to the images already`;
       throw new ClusterError("RESOURCE_EXHAUSTED", message);
     }
@@ -177,11 +177,8 @@ export class TaskStreams {
         const server = createServer(this.#options.serveImages(nodeId));
         return void stream.open().then((bytes) => server.emit("connection", bytes));
       }
-      this.#imageStreams.set(nodeId, count() + 1);
-      stream.onClose(() => {
-        if (count() === 1) this.#imageStreams.delete(nodeId);
-        else this.#imageStreams.set(nodeId, count() - 1);
-      });
+      tally(this.#imageStreams, nodeId, 1);
+      stream.onClose(() => tally(this.#imageStreams, nodeId, -1));
       void stream.toImages(nodeId);
     };
   }
