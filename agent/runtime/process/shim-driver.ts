@@ -7,7 +7,7 @@ import { startProgram } from "../../../shared/node/programs/start.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import { DEFAULT_PATH, type StartedRecord } from "./launch.ts";
+import { DEFAULT_PATH } from "./launch.ts";
 import {
   receive,
   SHIM_LOG,
@@ -31,14 +31,9 @@ const CONNECT_BOUND_MS = 10_000;
 const CONNECT_POLL_MS = 20;
 const REQUEST_BOUND_MS = 30_000;
 
-interface Waiting {
-  resolve(started: StartedRecord | undefined): void;
-  reject(error: Error): void;
-}
-
 export class ShimLink {
   readonly #options: ShimOptions;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PromiseWithResolvers<void>>();
   #socket: Socket | null = null;
   #connecting: Promise<Socket> | null = null;
   #closed = false;
@@ -59,19 +54,17 @@ export class ShimLink {
     }
   }
 
-  async call(request: Unnumbered<ShimRequest>): Promise<StartedRecord | undefined> {
+  async call(request: Unnumbered<ShimRequest>): Promise<void> {
     const socket = await this.#ensure();
     const id = this.#nextId++;
-    const answer = new Promise<StartedRecord | undefined>((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-    });
+    const answer = Promise.withResolvers<void>();
+    this.#waiting.set(id, answer);
     const timer = this.#options.clock.after(REQUEST_BOUND_MS, () => {
-      const late = new ClusterError("DEADLINE_EXCEEDED", "the process shim does not answer");
-      this.#waiting.get(id)?.reject(late);
+      answer.reject(new ClusterError("DEADLINE_EXCEEDED", "the process shim does not answer"));
     });
     socket.write(`${JSON.stringify({ ...request, id })}\n`);
     try {
-      return await answer;
+      await answer.promise;
     } finally {
       timer.cancel();
       this.#waiting.delete(id);
@@ -147,7 +140,7 @@ export class ShimLink {
         this.#options.onExited(message.taskId);
         break;
       case "done":
-        this.#waiting.get(message.id)?.resolve(message.started);
+        this.#waiting.get(message.id)?.resolve();
         break;
       case "failed":
         this.#waiting.get(message.id)?.reject(new ClusterError("UNKNOWN", message.message));

@@ -50,19 +50,19 @@ const IDLE_MS = 10_000;
 
 interface Kept {
   readonly launch: Launch;
-  readonly child: StartedProgram;
   readonly pid: number;
 }
 
 class Shim {
   readonly #root: string;
   readonly #kept = new Map<string, Kept>();
-  readonly #starting = new Map<string, Promise<StartedRecord>>();
+  readonly #starting = new Map<string, Promise<void>>();
   readonly #agents = new Set<Socket>();
   #idle: NodeJS.Timeout | null = null;
 
   constructor(root: string) {
     this.#root = root;
+    this.#maybeGo();
   }
 
   serve(socket: Socket): void {
@@ -79,15 +79,15 @@ class Shim {
     const { id } = request;
     try {
       if (!isTaskFolderName(request.taskId)) throw new Error(`taskId: "${request.taskId}"`);
-      const started = await this.#obey(request);
-      send(socket, { kind: "done", id, ...(started !== undefined && { started }) });
+      await this.#obey(request);
+      send(socket, { kind: "done", id });
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
       send(socket, { kind: "failed", id, message });
     }
   }
 
-  async #obey(request: ShimRequest): Promise<StartedRecord | undefined> {
+  async #obey(request: ShimRequest): Promise<void> {
     switch (request.op) {
       case "start": {
         const underway = this.#starting.getOrInsertComputed(request.taskId, () =>
@@ -97,12 +97,10 @@ class Shim {
       }
       case "signal":
         await this.#underway(request.taskId);
-        await this.#signal(request.taskId, request.signal);
-        return undefined;
+        return this.#signal(request.taskId, request.signal);
       case "kill":
         await this.#underway(request.taskId);
-        this.#kill(request.taskId);
-        return undefined;
+        return this.#kill(request.taskId);
     }
   }
 
@@ -111,10 +109,9 @@ class Shim {
     await this.#starting.get(taskId)?.catch(() => {});
   }
 
-  async #start(request: ShimRequest & { op: "start" }): Promise<StartedRecord> {
+  async #start(request: ShimRequest & { op: "start" }): Promise<void> {
     const folder = join(this.#root, request.taskId);
-    const before = await readDocument(folder, "state.json");
-    if (before !== null) return before;
+    if ((await readDocument(folder, "state.json")) !== null) return;
     const launch = await readDocument(folder, "launch.json");
     if (launch === null) throw new Error(`task ${request.taskId} is not prepared`);
     const { taskId, limits } = launch;
@@ -142,7 +139,7 @@ class Shim {
       closeSync(outputs.stderr.write);
     }
     const pid = child.pid ?? 0;
-    this.#kept.set(launch.taskId, { launch, child, pid });
+    this.#kept.set(launch.taskId, { launch, pid });
     this.#follow(launch, child, writer, folder, outputs);
     const record: StartedRecord = {
       pid,
@@ -161,7 +158,6 @@ class Shim {
       throw error;
     }
     for (const agent of this.#agents) send(agent, { kind: "started", taskId: launch.taskId });
-    return record;
   }
 
   #follow(
@@ -235,10 +231,6 @@ class Shim {
       process.exit(0);
     }, IDLE_MS);
   }
-
-  begin(): void {
-    this.#maybeGo();
-  }
 }
 
 interface Output {
@@ -307,7 +299,6 @@ function main(): void {
   }
   const server = createServer((socket) => shim.serve(socket));
   server.listen(SOCKET_NAME);
-  shim.begin();
 }
 
 main();

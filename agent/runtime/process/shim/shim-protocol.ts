@@ -1,6 +1,6 @@
 /** The protocol between agent and shim: one JSON document a line. */
 import type { Socket } from "node:net";
-import type { LaunchPort, StartedRecord } from "../launch.ts";
+import type { LaunchPort } from "../launch.ts";
 
 export type ShimRequest =
   | {
@@ -14,7 +14,7 @@ export type ShimRequest =
   | { readonly id: number; readonly op: "kill"; readonly taskId: string };
 
 export type ShimMessage =
-  | { readonly kind: "done"; readonly id: number; readonly started?: StartedRecord }
+  | { readonly kind: "done"; readonly id: number }
   | { readonly kind: "failed"; readonly id: number; readonly message: string }
   /** Sent to every connected agent, because the agent that requested the start may have died. */
   | { readonly kind: "started"; readonly taskId: string }
