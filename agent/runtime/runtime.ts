@@ -129,6 +129,23 @@ export interface Observed {
   readonly ports: readonly Port[];
 }
 
+/** Describes a container that the engine has just created. */
+export function observedOfNew(taskId: TaskId, containerId: string): Observed {
+  return {
+    taskId,
+    containerId,
+    state: "created",
+    pid: 0,
+    health: "none",
+    exitCode: 0,
+    oomKilled: false,
+    error: "",
+    startedMs: null,
+    finishedMs: null,
+    ports: [],
+  };
+}
+
 /** The codes with which engines say that they could not run a command. A command may use them too. */
 export function mayNotHaveRun(exitCode: number): boolean {
   return exitCode < 0 || (exitCode >= 125 && exitCode <= 128);

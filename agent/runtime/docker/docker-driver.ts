@@ -30,6 +30,7 @@ import { type PausableTask, Pauses, type Resume } from "../pause/pauses.ts";
 import {
   type LogChunk,
   type Observed,
+  observedOfNew,
   PartRemoved,
   type RunnableTask,
   type Runtime,
@@ -50,14 +51,7 @@ import type { ClusterImageSource } from "./image-sources.ts";
 import { LogOptions } from "./log-options-driver.ts";
 import { logRotatedAt, readLogs } from "./logs-driver.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
-import {
-  descriptionFrom,
-  observedFrom,
-  observedOfNew,
-  poolsFrom,
-  subnetsFrom,
-  usageFrom,
-} from "./observed.ts";
+import { descriptionFrom, observedFrom, poolsFrom, subnetsFrom, usageFrom } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
 import { asPartRemoved, noContainer, throwAsUnreadable } from "./rejection.ts";

@@ -61,23 +61,6 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
   };
 }
 
-/** Describes a container that the engine has just created. */
-export function observedOfNew(taskId: TaskId, containerId: string): Observed {
-  return {
-    taskId,
-    containerId,
-    state: "created",
-    pid: 0,
-    health: "none",
-    exitCode: 0,
-    oomKilled: false,
-    error: "",
-    startedMs: null,
-    finishedMs: null,
-    ports: [],
-  };
-}
-
 function isRemovedUnrun({ Status, StartedAt }: EngineContainer["State"]): boolean {
   const saysNever = StartedAt !== undefined && parseInstant(StartedAt) === null;
   return saysNever && (Status === "removing" || Status === "dead");

@@ -1,5 +1,6 @@
 /** Converts privileges into the engine's security options. */
 import type { Privileges } from "../../../shared/domain/spec.ts";
+import { jsonIn } from "../../../shared/util/json.ts";
 import { TaskRejected } from "../runtime.ts";
 
 /** Ignores `CredentialSpec`, which is for Windows. */
@@ -32,15 +33,11 @@ function seccomp(mode: string, profile: string): readonly string[] {
 /** Some clients send plain JSON instead of base64. */
 function seccompJson(profile: string): string {
   const text = profile.trimStart().startsWith("{") ? profile : fromBase64(profile);
-  try {
-    JSON.parse(text);
-    return text;
-  } catch {
-    throw new TaskRejected(
-      `ContainerSpec.Privileges.Seccomp.Profile: "${profile.slice(0, 40)}…" is not valid; ` +
-        "expected a JSON document in base64",
-    );
-  }
+  if (jsonIn(text) !== undefined) return text;
+  throw new TaskRejected(
+    `ContainerSpec.Privileges.Seccomp.Profile: "${profile.slice(0, 40)}…" is not valid; ` +
+      "expected a JSON document in base64",
+  );
 }
 
 function fromBase64(text: string): string {

@@ -23,47 +23,36 @@ export async function handOver(volume: string, to: HandOver, signal: AbortSignal
   // The operator may have moved the volume and left a link. No task can change that path.
   await using top = await open(volume, O_PATH);
   const { dev } = await top.stat({ bigint: true });
-  await new Walk(to, dev, signal).visit(top);
-}
+  const namesSeen = new Map<string, bigint>();
 
-class Walk {
-  readonly #to: HandOver;
-  readonly #device: bigint;
-  readonly #signal: AbortSignal;
-  readonly #namesSeen = new Map<string, bigint>();
-
-  constructor(to: HandOver, device: bigint, signal: AbortSignal) {
-    this.#to = to;
-    this.#device = device;
-    this.#signal = signal;
+  /** A file with hard links is inside once the walk has met all of its names. */
+  function isInside(stats: BigIntStats): boolean {
+    if (stats.isDirectory() || stats.nlink <= 1n) return true;
+    // A rename changes the time, so a name that a task moves ahead of the walk counts only once.
+    const key = `${stats.ino} ${stats.ctimeNs}`;
+    const seen = (namesSeen.get(key) ?? 0n) + 1n;
+    namesSeen.set(key, seen);
+    return seen === stats.nlink;
   }
 
-  async visit(file: FileHandle): Promise<void> {
-    this.#signal.throwIfAborted();
+  async function visit(file: FileHandle): Promise<void> {
+    signal.throwIfAborted();
     const stats = await file.stat({ bigint: true });
     // A device's file would give the task that device.
-    if (stats.dev !== this.#device || stats.isBlockDevice() || stats.isCharacterDevice()) return;
+    if (stats.dev !== dev || stats.isBlockDevice() || stats.isCharacterDevice()) return;
     const path = `/proc/self/fd/${file.fd}`;
-    const { uid, gid, keepers } = this.#to;
+    const { uid, gid, keepers } = to;
     const owner = Number(stats.uid);
-    if (owner !== uid && !keepers.has(owner) && this.#isInside(stats)) await chown(path, uid, gid);
+    if (owner !== uid && !keepers.has(owner) && isInside(stats)) await chown(path, uid, gid);
     if (!stats.isDirectory()) return;
     // As bytes, because a name need not be UTF-8.
     for (const name of await readdir(path, "buffer")) {
       await using child = await openIfAny(Buffer.concat([Buffer.from(`${path}/`), name]));
-      if (child !== undefined) await this.visit(child);
+      if (child !== undefined) await visit(child);
     }
   }
 
-  /** A file with hard links is inside once the walk has met all of its names. */
-  #isInside(stats: BigIntStats): boolean {
-    if (stats.isDirectory() || stats.nlink <= 1n) return true;
-    // A rename changes the time, so a name that a task moves ahead of the walk does not count twice.
-    const key = `${stats.ino} ${stats.ctimeNs}`;
-    const seen = (this.#namesSeen.get(key) ?? 0n) + 1n;
-    this.#namesSeen.set(key, seen);
-    return seen === stats.nlink;
-  }
+  await visit(top);
 }
 
 async function openIfAny(path: Buffer): Promise<FileHandle | undefined> {
