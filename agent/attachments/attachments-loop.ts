@@ -12,7 +12,7 @@ import type { Timer } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { LoopPorts } from "../../shared/util/loop-ports.ts";
-import { type EngineClient, EngineError, jsonLines } from "../engine/client-driver.ts";
+import { type EngineClient, jsonLines } from "../engine/client-driver.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { Beside } from "../network/beside.ts";
 import { ReconcileLoop } from "../network/kernel/reconcile-loop.ts";
@@ -306,13 +306,9 @@ export class Attachments {
 /** Returns 0 if the container doesn't run. */
 async function processOf(client: EngineClient, id: string, signal: AbortSignal): Promise<number> {
   const path = `/containers/${id}/json`;
-  try {
-    const { State } = await client.call<{ State: { Pid: number } }>("GET", path, {}, signal);
-    return State.Pid;
-  } catch (error) {
-    if (error instanceof EngineError && error.status === 404) return 0;
-    throw error;
-  }
+  type Inspected = { State: { Pid: number } } | undefined;
+  const found = await client.call<Inspected>("GET", path, { expected: [404] }, signal);
+  return found?.State.Pid ?? 0;
 }
 
 function taskOf(id: TaskId, nodeId: NodeId): Task {

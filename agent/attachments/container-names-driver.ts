@@ -8,7 +8,7 @@ import { Reconciler } from "../../shared/node/reconciler.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { LoopPorts } from "../../shared/util/loop-ports.ts";
-import { type EngineClient, EngineError } from "../engine/client-driver.ts";
+import type { EngineClient } from "../engine/client-driver.ts";
 import type { NetworkModel } from "../network/model.ts";
 import { containerNames, type InspectedContainer } from "./container-names.ts";
 import type { ListedContainer, Match } from "./plan-attachments.ts";
@@ -68,13 +68,10 @@ export class ContainerNames {
     const [member] = model.membersOf(taskId);
     const state = JSON.stringify([Id, Names, State]);
     if (member === undefined || this.#told.get(taskId)?.state === state) return;
-    try {
-      const path = `/containers/${Id}/json`;
-      const found = await client.call<InspectedContainer>("GET", path, {}, signal);
-      await this.#tell(taskId, state, containerNames(found, member.networkId));
-    } catch (error) {
-      if (!(error instanceof EngineError && error.status === 404)) throw error;
-    }
+    const path = `/containers/${Id}/json`;
+    const request = { expected: [404] };
+    const found = await client.call<InspectedContainer | undefined>("GET", path, request, signal);
+    if (found) await this.#tell(taskId, state, containerNames(found, member.networkId));
   }
 
   async #tell(taskId: TaskId, state: string, names: readonly string[]): Promise<void> {

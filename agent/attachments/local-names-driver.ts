@@ -1,5 +1,5 @@
 /** Reads a container's names on the engine's own networks. */
-import { type EngineClient, EngineError } from "../engine/client-driver.ts";
+import type { EngineClient } from "../engine/client-driver.ts";
 import type { LocalNetwork } from "../network/beside.ts";
 import { localNetwork, localNetworksOf, type NamedEndpoint, namesOf } from "./local-names.ts";
 import type { ListedContainer } from "./plan-attachments.ts";
@@ -57,15 +57,13 @@ export class LocalNames {
       Object.entries(settings?.Networks ?? {}).map(([name, one]) => [name, one?.EndpointID]),
     );
     if (this.#known.get(Id)?.key === key) return;
-    try {
-      const path = `/containers/${Id}/json`;
-      const found = await this.#client.call<Inspected>("GET", path, {}, signal);
-      const names = Object.entries(found.NetworkSettings?.Networks ?? {}).map(
-        ([network, endpoint]) => [network, namesOf(found.Name ?? "", endpoint ?? {})] as const,
-      );
-      this.#known.set(Id, { key, names: new Map(names) });
-    } catch (error) {
-      if (!(error instanceof EngineError && error.status === 404)) throw error;
-    }
+    const path = `/containers/${Id}/json`;
+    const request = { expected: [404] };
+    const found = await this.#client.call<Inspected | undefined>("GET", path, request, signal);
+    if (found === undefined) return;
+    const names = Object.entries(found.NetworkSettings?.Networks ?? {}).map(
+      ([network, endpoint]) => [network, namesOf(found.Name ?? "", endpoint ?? {})] as const,
+    );
+    this.#known.set(Id, { key, names: new Map(names) });
   }
 }
