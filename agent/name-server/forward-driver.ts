@@ -7,15 +7,11 @@ import { isIPv6 } from "node:net";
 import { createSocket } from "../../shared/node/owned/dgram.ts";
 import { connect } from "../../shared/node/owned/net.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
+import type { HostPort } from "../../shared/util/host-port.ts";
 import { frame, readFrames } from "../network/dns-frames.ts";
 import { answersQuestion, isFailure } from "./message.ts";
 
 export type DnsTransport = "udp" | "tcp";
-
-export interface Resolver {
-  readonly host: string;
-  readonly port: number;
-}
 
 /** Resolvers retry or give up after 5 s, so an answer must come earlier. */
 const DEADLINE_MS = 4_500;
@@ -29,14 +25,14 @@ const ROUNDS = 2;
  */
 export function forwardQuestion(
   question: Buffer,
-  resolvers: readonly Resolver[],
+  resolvers: readonly HostPort[],
   transport: DnsTransport,
   clock: Clock,
 ): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const list = resolvers.slice(0, MAX_RESOLVERS);
     const queue = Array.from({ length: ROUNDS }, () => list).flat();
-    const failed = new Set<Resolver>();
+    const failed = new Set<HostPort>();
     const open = new Set<() => void>();
     const timers: Timer[] = [];
     let refusal: Buffer | undefined;
@@ -79,7 +75,7 @@ export function forwardQuestion(
  */
 function askOne(
   question: Buffer,
-  resolver: Resolver,
+  resolver: HostPort,
   transport: DnsTransport,
   done: (answer: Buffer | undefined) => void,
 ): () => void {
@@ -100,7 +96,7 @@ function askOne(
   };
 }
 
-type Ask = (asked: Buffer, resolver: Resolver, done: (answer?: Buffer) => void) => () => void;
+type Ask = (asked: Buffer, resolver: HostPort, done: (answer?: Buffer) => void) => () => void;
 
 const askUdp: Ask = (asked, { host, port }, done) => {
   const socket = createSocket(isIPv6(host.split("%")[0] ?? "") ? "udp6" : "udp4");

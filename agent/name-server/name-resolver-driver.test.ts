@@ -2,11 +2,12 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { type DecodedPacket, decode, encode, RECURSION_DESIRED } from "dns-packet";
 import { afterEach, expect, test } from "vitest";
+import type { HostPort } from "../../shared/util/host-port.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { seededRng } from "../../shared/util/rng.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { networkUpdate } from "../../test/lib/network-values.ts";
-import { forwardQuestion, type Resolver } from "./forward-driver.ts";
+import { forwardQuestion } from "./forward-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";
 
 const HERE = "here" as NodeId;
@@ -206,7 +207,7 @@ test.each([
 });
 
 /** A name server that always answers `rcode`, or never. */
-async function resolver(rcode: number | undefined): Promise<Resolver> {
+async function resolver(rcode: number | undefined): Promise<HostPort> {
   const socket: Socket = createSocket("udp4");
   socket.on("message", (asked, from) => {
     if (rcode === undefined) return;

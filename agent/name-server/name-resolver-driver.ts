@@ -3,9 +3,10 @@
 import { isWithin } from "../../shared/domain/network/segments.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
+import type { HostPort } from "../../shared/util/host-port.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { NetworkUpdate } from "../network/model.ts";
-import type { DnsTransport, Resolver } from "./forward-driver.ts";
+import type { DnsTransport } from "./forward-driver.ts";
 import { nameExists, type Query, readQuery, writeReply } from "./message.ts";
 import { NameIndex, plainAddress } from "./name-index.ts";
 import type { TaskFacts } from "./name-server-protocol.ts";
@@ -22,7 +23,7 @@ export interface NameResolverOptions {
   readonly hostResolvers: () => readonly string[];
   readonly forward: (
     question: Buffer,
-    resolvers: readonly Resolver[],
+    resolvers: readonly HostPort[],
     transport: DnsTransport,
   ) => Promise<Buffer | undefined>;
 }
@@ -179,7 +180,7 @@ export class NameResolver {
     }
   }
 
-  #resolversOf({ taskId, confined, networks }: Asker): readonly Resolver[] {
+  #resolversOf({ taskId, confined, networks }: Asker): readonly HostPort[] {
     const chosen = taskId === "" ? [] : (this.#tasks.get(taskId)?.resolvers ?? []);
     const isInside = (host: string): boolean =>
       networks.some(({ subnets }) => subnets.some((one) => isWithin(one, plainAddress(host))));

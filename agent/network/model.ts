@@ -10,6 +10,7 @@ import type { Port } from "../../shared/domain/objects.ts";
 import type { Labels } from "../../shared/domain/spec.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { IpAddress } from "../../shared/util/ip.ts";
+import { SetMap } from "../../shared/util/set-map.ts";
 
 export interface OverlayNetwork {
   readonly id: NetworkId;
@@ -339,7 +340,7 @@ class Table<T> {
 
 /** Rows by keys that follow from them. */
 export class Index<T> {
-  readonly #rows = new Map<string, Set<T>>();
+  readonly #rows = new SetMap<string, T>();
   readonly #keysOf: (row: T) => readonly string[];
 
   constructor(keysOf: (row: T) => readonly string[]) {
@@ -347,22 +348,14 @@ export class Index<T> {
   }
 
   get(key: string): Iterable<T> {
-    return this.#rows.get(key) ?? [];
+    return this.#rows.get(key);
   }
 
   note(changes: readonly Changed<T>[]): void {
     for (const { before, after } of changes) {
-      if (before !== undefined) this.#changeRows(before, (rows) => rows.delete(before));
-      if (after !== undefined) this.#changeRows(after, (rows) => rows.add(after));
-    }
-  }
-
-  #changeRows(row: T, change: (rows: Set<T>) => void): void {
-    for (const key of this.#keysOf(row)) {
-      const rows = this.#rows.get(key) ?? new Set();
-      change(rows);
-      if (rows.size === 0) this.#rows.delete(key);
-      else this.#rows.set(key, rows);
+      if (before !== undefined)
+        for (const key of this.#keysOf(before)) this.#rows.remove(key, before);
+      if (after !== undefined) for (const key of this.#keysOf(after)) this.#rows.add(key, after);
     }
   }
 }

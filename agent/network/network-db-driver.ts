@@ -14,7 +14,6 @@ import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { NetworkUpdate } from "./model.ts";
-import type { NetworkDb } from "./network-loop.ts";
 import type { Unchecked } from "./parse-rows.ts";
 
 const SAVING: Loop = { name: "saving the networks" };
@@ -24,7 +23,7 @@ const MIN_REWRITE_BYTES = 1 << 20;
 const GROWTH = 4;
 const SUM_CHARS = 16;
 
-export class FileNetworkDb implements NetworkDb {
+export class FileNetworkDb {
   readonly #dir: string;
   readonly #logger: Logger;
   #queue: string[] = [];
@@ -38,6 +37,7 @@ export class FileNetworkDb implements NetworkDb {
     this.#logger = logger;
   }
 
+  /** In order. The loop checks them like those of the managers. */
   async load(): Promise<readonly Unchecked<NetworkUpdate>[]> {
     await mkdir(this.#dir, { recursive: true, mode: 0o700 });
     const text = (await readFileIfAny(join(this.#dir, FILE))) ?? "";
@@ -51,6 +51,7 @@ export class FileNetworkDb implements NetworkDb {
     return updates;
   }
 
+  /** Calls `whole` to rewrite the file. */
   save(update: NetworkUpdate, whole: () => NetworkUpdate): void {
     // A complete update replaces earlier ones.
     if (update.complete) this.#queue = [];

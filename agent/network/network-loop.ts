@@ -11,24 +11,17 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { decodeNetworkState } from "./decode-state.ts";
 import type { NetworkModel, NetworkUpdate } from "./model.ts";
 import type { NodeNetwork } from "./network.ts";
+import type { FileNetworkDb } from "./network-db-driver.ts";
 import { type LeftOut, parseUpdate, type Unchecked } from "./parse-rows.ts";
 import { StopHolds } from "./stop-holds.ts";
 
 type NetworkState = skep.v1.NetworkState.$Properties;
 type Acknowledge = (ack: skep.v1.NetworkAck.$Properties) => void;
 
-export interface NetworkDb {
-  /** In order. The loop checks them like those of the managers. */
-  load(): Promise<readonly Unchecked<NetworkUpdate>[]>;
-  /** Calls `whole` to rewrite the file. */
-  save(update: NetworkUpdate, whole: () => NetworkUpdate): void;
-  flush(): Promise<void>;
-}
-
 export interface NetworkLoopOptions {
   readonly model: NetworkModel;
   readonly network: Pick<NodeNetwork, "apply">;
-  readonly db?: NetworkDb;
+  readonly db?: FileNetworkDb;
   readonly logger: Logger;
 }
 

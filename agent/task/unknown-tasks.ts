@@ -9,14 +9,7 @@ import type { Assignment, AssignmentChange } from "./assignment.ts";
 /** By volume. True ends its tasks even if they have other volumes, which are not released. */
 export type Releases = ReadonlyMap<string, boolean>;
 
-export interface UnknownTaskList {
-  /** The volumes of these tasks. A released task counts until its container is gone. */
-  volumes(): ReadonlySet<string>;
-  release(releases: Releases): void;
-  onChange(listener: () => void): void;
-}
-
-export class UnknownTasks implements UnknownTaskList {
+export class UnknownTasks {
   readonly #volumes = new Map<TaskId, readonly string[]>();
   readonly #assignment: Assignment;
   readonly #remove: (ids: readonly TaskId[]) => void;
@@ -67,6 +60,7 @@ export class UnknownTasks implements UnknownTaskList {
     if (this.#volumes.delete(id)) this.#onChange();
   }
 
+  /** The volumes of these tasks. A released task counts until its container is gone. */
   volumes(): ReadonlySet<string> {
     return new Set([...this.#volumes.values()].flat());
   }

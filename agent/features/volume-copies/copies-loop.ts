@@ -23,7 +23,7 @@ import type { Logger } from "../../../shared/util/logger.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { NodeTopic, NodeTopics } from "../../session/node-topic.ts";
-import type { UnknownTaskList } from "../../task/unknown-tasks.ts";
+import type { UnknownTasks } from "../../task/unknown-tasks.ts";
 import { NO_ACCESS, refusal, type VolumeStore } from "../../volumes/volume-store-driver.ts";
 import type { NodeCopies } from "./copies-driver.ts";
 
@@ -32,7 +32,7 @@ export interface CopiesPorts {
   /** Undefined if skepd can't reach its engine's volumes. */
   readonly disk: { readonly store: VolumeStore; readonly copies: NodeCopies } | undefined;
   readonly volumes?: Pick<RuntimeVolumes, "followRemovals"> | undefined;
-  readonly unknownTasks: UnknownTaskList;
+  readonly unknownTasks: UnknownTasks;
   readonly clock: Clock;
   readonly logger: Logger;
 }

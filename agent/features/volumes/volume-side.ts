@@ -10,7 +10,7 @@ import type { Logger } from "../../../shared/util/logger.ts";
 import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { NodeTopics } from "../../session/node-topic.ts";
 import type { TaskHooks } from "../../task/task-hooks.ts";
-import type { UnknownTaskList } from "../../task/unknown-tasks.ts";
+import type { UnknownTasks } from "../../task/unknown-tasks.ts";
 import type { Disk } from "../../volumes/disk.ts";
 import type { Filler } from "../../volumes/filler.ts";
 import { NO_ACCESS, refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
@@ -29,7 +29,7 @@ export interface VolumeSidePorts {
   readonly folderIdentity: FirstDataPorts["folderIdentity"] | undefined;
   readonly disk: Disk;
   readonly dataRoot: string;
-  readonly unknownTasks: UnknownTaskList;
+  readonly unknownTasks: UnknownTasks;
   readonly worker: LooksLoopPorts["worker"];
   /** Called once for each transfer that leaves this node. */
   readonly newSender: (store: VolumeStore) => ReturnType<OrderPorts["newSender"]>;

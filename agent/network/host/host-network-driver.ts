@@ -30,7 +30,6 @@ const NOTHING: ContainerNetworking = { networks: [], nameServers: [], env: [], h
 
 export class HostNetwork implements NodeNetwork {
   readonly #options: HostNetworkOptions;
-  readonly #model: NetworkModel;
   readonly #logger: Logger;
   readonly #networkHost: NetworkHost;
   readonly #forwards: PublishedSockets;
@@ -40,9 +39,8 @@ export class HostNetwork implements NodeNetwork {
   readonly #isLoopback: boolean;
 
   constructor(options: HostNetworkOptions) {
-    const { nodeAddr, model, clock, logger } = options;
+    const { nodeAddr, clock, logger } = options;
     this.#options = options;
-    this.#model = model;
     this.#logger = logger;
     this.#networkHost = networkHostOf("");
     // Nodes of a loopback cluster have different addresses.
@@ -91,7 +89,7 @@ export class HostNetwork implements NodeNetwork {
   }
 
   #update(): Promise<void> {
-    return this.#forwards.set(planForwards(this.#model, this.#isLoopback));
+    return this.#forwards.set(planForwards(this.#options.model, this.#isLoopback));
   }
 
   async attach(): Promise<ContainerNetworking> {
@@ -114,7 +112,7 @@ export class HostNetwork implements NodeNetwork {
   }
 
   diagnose(): NetworkDiagnosis {
-    return { closedPorts: [...this.#forwards.closedPorts, ...unservedPorts(this.#model)] };
+    return { closedPorts: [...this.#forwards.closedPorts, ...unservedPorts(this.#options.model)] };
   }
 
   async close(): Promise<void> {

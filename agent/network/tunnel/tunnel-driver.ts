@@ -6,7 +6,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import { parseIpAddress } from "../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import type { NetCommands } from "../kernel/commands/commands-driver.ts";
-import type { LinkView } from "../kernel/commands/links.ts";
+import type { LinkView, RouteView } from "../kernel/commands/links.ts";
 import {
   birthOf,
   type DevicePlan,
@@ -18,12 +18,6 @@ import {
 } from "./plan-tunnel.ts";
 import type { TunnelSpace } from "./space-driver.ts";
 import { endUserspace, startUserspace } from "./userspace-driver.ts";
-
-interface RouteView {
-  readonly dst?: string;
-  readonly dev?: string;
-  readonly prefsrc?: string;
-}
 
 const PREFIX = "skw";
 

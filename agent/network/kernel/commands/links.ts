@@ -37,6 +37,7 @@ export interface RouteView {
   readonly dst?: string;
   readonly dev?: string;
   readonly gateway?: string;
+  readonly prefsrc?: string;
   readonly protocol?: string;
 }
 
