@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { open, readFile, rename, rm } from "node:fs/promises";
+import { open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { unlessMissing } from "./optional-files.ts";
 
@@ -11,7 +11,7 @@ export async function writeFileAtomic(
 ): Promise<void> {
   const temporary = `${path}.${randomBytes(4).toString("hex")}.tmp`;
   try {
-    await writeDurably(temporary, data, mode);
+    await writeFile(temporary, data, { flag: "wx", mode, flush: true });
     await rename(temporary, path);
     await syncDirectory(dirname(path));
   } catch (error) {
@@ -33,14 +33,4 @@ export async function readFileIfAny(path: string): Promise<string | undefined> {
 export async function syncDirectory(path: string): Promise<void> {
   await using directory = await open(path, "r");
   await directory.sync();
-}
-
-async function writeDurably(path: string, data: string | Uint8Array, mode: number): Promise<void> {
-  const file = await open(path, "wx", mode);
-  try {
-    await file.writeFile(data);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }

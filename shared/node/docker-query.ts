@@ -1,6 +1,7 @@
 /** Parses query strings as the API does. Pure. */
 import type { Instant } from "../util/clock.ts";
 import { ClusterError } from "../util/errors.ts";
+import { isObject, jsonIn } from "../util/json.ts";
 
 /** The part of `URLSearchParams` that a handler uses. It reads only the parameters in `Name`. */
 export interface QueryReader<Name extends string> {
@@ -153,18 +154,11 @@ function parsedFilters(
 }
 
 function parseFilters(text: string): object {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    return refuse("filters", `${JSON.stringify(text.slice(0, 40))}: expected a JSON object`);
-  }
+  const parsed = jsonIn(text);
   // Go's clients encode an empty set as null.
   if (parsed === null) return {};
-  if (typeof parsed !== "object" || Array.isArray(parsed)) {
-    return refuse("filters", `${JSON.stringify(text.slice(0, 40))}: expected a JSON object`);
-  }
-  return parsed;
+  if (isObject(parsed)) return parsed;
+  return refuse("filters", `${JSON.stringify(text.slice(0, 40))}: expected a JSON object`);
 }
 
 function valuesOf(

@@ -3,6 +3,7 @@
 import { closeSync, createReadStream, openSync, readSync } from "node:fs";
 import { ClusterError } from "../util/errors.ts";
 import { formatTrimmedBytes } from "../util/size.ts";
+import { readBytes } from "./read-bytes.ts";
 
 /** No request to the API is larger. */
 export const MAX_INPUT_BYTES: number = 4 * 1024 * 1024;
@@ -40,14 +41,8 @@ export function readInputFile(path: string): Buffer {
 
 /** Like `readInputFile`, but it lets other work go on while it waits. */
 export async function readInputBytes(path: string): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  for await (const part of path === STDIN ? process.stdin : createReadStream(path)) {
-    size += part.length;
-    if (size > MAX_INPUT_BYTES) throw new FileTooLarge(path);
-    parts.push(part);
-  }
-  return Buffer.concat(parts);
+  const source = path === STDIN ? process.stdin : createReadStream(path);
+  return readBytes(source, { maxBytes: MAX_INPUT_BYTES, tooLong: () => new FileTooLarge(path) });
 }
 
 /** Decodes UTF-8. */

@@ -13,6 +13,7 @@ import { join } from "node:path";
 import type { LocalBackup } from "../features/cluster-backups/local-backup.ts";
 import { show } from "../util/document.ts";
 import { ClusterError } from "../util/errors.ts";
+import { jsonIn } from "../util/json.ts";
 import { formatBytes } from "../util/size.ts";
 import { AesGcmCipher, KEY_BYTES } from "./aes-gcm.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
@@ -182,19 +183,14 @@ export class LocalBackupFiles {
 }
 
 function parseDescription(text: string): Description | undefined {
-  try {
-    const value: Description | null = JSON.parse(text);
-    const isWhole =
-      value?.version === 1 &&
-      Number.isSafeInteger(value.Index) &&
-      Date.parse(value.Time) >= 0 &&
-      Array.isArray(value.keys) &&
-      value.keys.every((one) => typeof one?.key === "string");
-    return isWhole ? value : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const value = jsonIn(text) as Description | null | undefined;
+  const isWhole =
+    value?.version === 1 &&
+    Number.isSafeInteger(value.Index) &&
+    Date.parse(value.Time) >= 0 &&
+    Array.isArray(value.keys) &&
+    value.keys.every((one) => typeof one?.key === "string");
+  return isWhole ? value : undefined;
 }
 
 function unseal(

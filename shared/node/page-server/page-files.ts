@@ -111,9 +111,5 @@ function chosenEncoding({ headers }: IncomingMessage): Encoding | undefined {
 
 async function encodedAs(file: PageFile, encoding: Encoding | undefined): Promise<Buffer> {
   if (encoding === undefined) return file.bytes;
-  const known = file.encoded.get(encoding);
-  if (known !== undefined) return known;
-  const encoded = ENCODINGS[encoding](file.bytes);
-  file.encoded.set(encoding, encoded);
-  return encoded;
+  return file.encoded.getOrInsertComputed(encoding, () => ENCODINGS[encoding](file.bytes));
 }

@@ -6,6 +6,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { noRoute } from "../../domain/api/refusals.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
+import { untilAborted } from "../until-aborted.ts";
 import { openConsole } from "./console.ts";
 import type { Login } from "./logins.ts";
 import type { PageParts } from "./page-server.ts";
@@ -62,7 +63,7 @@ export class PageSockets {
     abortWith(gone, ends);
     try {
       // A page that does not read would keep the work from noticing its end.
-      await Promise.race([work(signal), rejectAtEnd(signal)]);
+      await untilAborted(work(signal), signal);
     } finally {
       endCall();
       gone.abort();
@@ -107,14 +108,6 @@ function dropWhenSilent(page: WebSocket): void {
     page.ping();
   }, PING_MS);
   page.once("close", () => clearInterval(timer));
-}
-
-function rejectAtEnd(signal: AbortSignal): Promise<never> {
-  return new Promise((_resolve, reject) => {
-    const end = (): void => reject(signal.reason);
-    if (signal.aborted) end();
-    else signal.addEventListener("abort", end, { once: true });
-  });
 }
 
 /** Browsers show no HTTP status of a WebSocket, so the close code carries it: 4404 is 404. */
