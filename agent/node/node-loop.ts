@@ -61,7 +61,8 @@ import {
   type StoredNode,
   statusOf,
 } from "./phase.ts";
-import { joinTimeout, notSuperseded, wrongUnlockKey } from "./refusals.ts";
+import { joinTimeout, notResumed, notSuperseded, wrongUnlockKey } from "./refusals.ts";
+import { checkResumption } from "./resume-driver.ts";
 import { returnToCluster } from "./return-driver.ts";
 
 export interface NodeLifecycleOptions extends EntryOptions {
@@ -235,7 +236,7 @@ export class NodeLifecycle implements NodeLife {
       if (member === undefined || overruledMs === undefined) throw notSuperseded();
       await this.#restartManager(member, { overruledMs }, false);
       const { state, error } = this.status();
-      if (state === "error") throw new ClusterError("FAILED_PRECONDITION", error);
+      if (state === "error") throw notResumed(error);
     });
   }
 
@@ -393,19 +394,13 @@ export class NodeLifecycle implements NodeLife {
     await this.#settled();
   }
 
-  /** @param unlockKey is empty until the operator has given one */
   async #resume(state: StoredNode, unlockKey: Uint8Array): Promise<void> {
-    const { stateDir } = this.#options;
-    const stored = await readCertificates(stateDir, unlockKey);
-    if (stored.kind === "present") {
-      await this.#enter({ state, certificates: stored.certificates, unlockKey });
-    } else if (stored.kind === "locked" || stored.kind === "wrong-key") {
-      this.#become({ kind: "locked", state });
-    } else {
-      const why = stored.kind === "broken" ? stored.why : "it is missing";
-      const damage = `the node's certificate in ${stateDir}/certificates cannot be used: ${why}`;
-      this.#become({ kind: "error", reason: this.#withRemedy(damage), state });
+    const found = await checkResumption(this.#options.stateDir, unlockKey);
+    if (found.kind === "locked") return this.#become({ kind: "locked", state });
+    if (found.kind === "error") {
+      return this.#become({ kind: "error", reason: this.#withRemedy(found.reason), state });
     }
+    await this.#enter({ state, certificates: found.certificates, unlockKey });
   }
 
   async #enter(joined: Joined, forceNewCluster = false): Promise<void> {

@@ -107,6 +107,10 @@ function place(state?: StoredNode): Pick<LocalNodeStatus, "nodeId" | "clusterId"
   return { nodeId, clusterId, nodeAddr: bareHost(advertiseAddr) };
 }
 
+export function unusableCertificate(stateDir: string, why: string): string {
+  return `the node's certificate in ${stateDir}/certificates cannot be used: ${why}`;
+}
+
 /** Throws for a node that holds the cluster's state, which leaves only by force. */
 export function checkMayLeave(
   phase: Phase<MemberView>,

@@ -54,6 +54,11 @@ export function wayOut(raftDir: string | undefined): string {
   ]);
 }
 
+/** @param problem the error in the node's status */
+export function notResumed(problem: string): ClusterError {
+  return new ClusterError("FAILED_PRECONDITION", problem);
+}
+
 export function notSuperseded(): ClusterError {
   const message =
     "this node's manager has not stopped for a new cluster: there is nothing to resume";
