@@ -1,12 +1,13 @@
 /** Waits until the services of a deploy run, and shows their progress. waiting/README.md has the rules. */
+
 import type { StackResult } from "../../shared/domain/api/stack.ts";
+import { DEFAULT_START_TIMEOUT_MS } from "../../shared/domain/labels/start-timeout.ts";
 import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, say, warn } from "../context/context.ts";
-import { DEFAULT_TIMEOUT_MS } from "../project/convert/lifecycle.ts";
 import { addressLines } from "./addresses.ts";
 import { delayLine } from "./delays.ts";
 import { ProgressDisplay } from "./display.ts";
@@ -50,7 +51,7 @@ export interface TimeoutOption {
 
 export function timeoutMsOf(
   { timeout }: TimeoutOption,
-  usualMs: number = DEFAULT_TIMEOUT_MS,
+  usualMs: number = DEFAULT_START_TIMEOUT_MS,
 ): number {
   return timeout === undefined ? usualMs : timeout / 1e6;
 }
