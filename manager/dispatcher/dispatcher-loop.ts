@@ -151,10 +151,11 @@ export class LeaderLoop {
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
     const introduction = this.#incoming.hello(nodeId, wire, peer);
     const session = this.#welcome(node, stream);
+    session.staysDown = !mayWork;
     this.#reports.node(nodeId, { ...introduction, hasSteppedDown });
     const tasks = this.#loadTasks(session);
     const becomeReady = (): void => {
-      if (!mayWork || this.#sessions.get(nodeId) !== session) return;
+      if (session.staysDown || this.#sessions.get(nodeId) !== session) return;
       this.#reports.node(nodeId, { state: { state: "ready", message: "", at: clock.now() } });
     };
     // After a power cut its tasks still count as running, and would displace their replacements.
@@ -268,6 +269,11 @@ export class LeaderLoop {
   /** The agent waits until the node's new state is written. */
   #agentStops(session: DispatcherSession, tasksRunOn: boolean): void {
     this.#drop(session);
+    if (session.staysDown) {
+      this.#watch.forget(session.nodeId);
+      session.end();
+      return;
+    }
     this.#stopping.set(session.nodeId, session);
     this.#watch.stops(session.nodeId, tasksRunOn);
   }

@@ -46,6 +46,8 @@ export class DispatcherSession {
   assignments: AssignmentSet = new AssignmentSet();
   networks: NetworkCursor | undefined;
   topics: TopicLink | undefined;
+  /** The node is below the cluster's level, so nothing that this session does changes its state. */
+  staysDown = false;
   #blocked = false;
   #pauses = 0;
   #unackedSets = 0;

@@ -141,6 +141,12 @@ test("a worker below the level that was down stays down, and ends its replaced t
   await leader.store.update((tx) =>
     tx.update("task", { ...tx.get("task", "t"), desiredState: "shutdown" }),
   );
+  const restarted = agent("w", [LEADER], "0.7.0");
+  await clock.advance(1_000);
+  restarted.pairs.at(-1).client.send({ stopping: { tasksRunOn: true } });
+  await clock.advance(100);
+  restarted.kill();
+  expect(nodeState("w")).toBe("down");
   agent("w", [LEADER], "0.7.0");
   await clock.advance(200_000);
   expect([nodeState("w"), state("t")]).toEqual(["down", "shutdown"]);
