@@ -50,6 +50,7 @@ export function startLevelLoop(options: LevelOptions, signal: AbortSignal): void
     apply: ({ table }) => table === "node" || table === "cluster",
     plan: isOver,
     async execute(isDue) {
+      if (!isDue) backupError = undefined;
       if (isDue && consensus.leadership() !== undefined) {
         await backUp();
         // A write that is queued before this one may still end the trial.
