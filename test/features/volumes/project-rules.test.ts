@@ -313,7 +313,7 @@ async function sceneOf(id: string) {
     expect(await stoppedBy(command)).toEqual([]);
     await operator.sleep(10);
   };
-  return { ...(await CASES[id](run, operator)), stoppedBy };
+  return { ...(await CASES[id](run, operator)), run, stoppedBy };
 }
 
 test.for(PROJECT_RULES)("the way ahead of $id lets the change pass", async ({ id }) => {
@@ -327,4 +327,23 @@ test.for(PROJECT_RULES)("$id $verdict, and no other yes passes it", async ({ id,
   const others = PROJECT_RULES.flatMap((rule) => (rule.id === id ? [] : rule.id));
   expect(await stoppedBy(change, others)).toEqual([id]);
   expect(await stoppedBy(change, [id])).toEqual(verdict === "asks" ? [] : [id]);
+});
+
+test("a yes to an unset variable drops no password of a missing env_file", async () => {
+  const { run, stoppedBy } = await sceneOf("unset-variable");
+  const folder = folderCalled("blog");
+  await run(up(folder, { environment: { PASSWORD: "a", TOKEN: "b" } }));
+  const warnings =
+    'level=warning msg="The \\"PW\\" variable is not set. Defaulting to a blank string."';
+  const compose = async (_args, { variables }) =>
+    JSON.stringify({
+      name: "blog",
+      services: { web: { image: "app:1", ...password(variables.get("PW")) } },
+    });
+  const sources = [
+    { name: join(folder, "compose.yaml"), text: "{ path: a.env, required: false }" },
+  ];
+  const change = up(folder, password(""), {}, { warnings, compose, sources });
+  expect(await stoppedBy(change)).toEqual(["unset-variable", "missing-env-file"]);
+  expect(await stoppedBy(change, ["unset-variable"])).toContain("missing-env-file");
 });

@@ -11,13 +11,7 @@ import { convert } from "../../../project/convert/convert.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { parsePrinted } from "../../../project/read/printed.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
-import {
-  droppedCredentials,
-  emptiedValues,
-  suspects,
-  type Values,
-  valuesOf,
-} from "./emptied-values.ts";
+import { droppedCredentials, emptiedValues, suspects, valuesOf } from "./emptied-values.ts";
 
 /** Compose takes a path in any text and as a volume's source, but a port must be a number. */
 const pathMark = (at: number): string => `/skep-unset-${at}-`;
@@ -80,16 +74,16 @@ export async function emptiedValueFacts(
   );
   const unset = await search(suspected.sort());
   if (resolved.stored) return { unset };
-  return { unset, missingEnvFiles: missingEnvFiles(resolved, running, next) };
+  const explained = unset.flatMap(({ places }) => places);
+  const dropped = droppedCredentials(running, next).filter((place) => !explained.includes(place));
+  return { unset, missingEnvFiles: missingEnvFiles(resolved, dropped) };
 }
 
 /** Compose skips an `env_file` with `required: false` without a word, and prints no trace of it. */
 function missingEnvFiles(
   { folder, sources }: ResolvedProject,
-  running: Values,
-  next: Values,
+  dropped: readonly string[],
 ): Facts["missingEnvFiles"] {
-  const dropped = droppedCredentials(running, next);
   if (dropped.length === 0) return undefined;
   const missing = new Set<string>();
   for (const document of sources.flatMap(({ text }) => [...parseAllDocuments(text)])) {
