@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { SKEPD } from "../../../lib/cluster.ts";
 import { type Host, type Hosts, startHosts } from "../../../lib/hosts.ts";
-import { type Release, releaseProgram } from "../../../lib/release.ts";
+import { LAST_RELEASE, type Release, releaseProgram } from "../../../lib/release.ts";
 import { eventually } from "../../../lib/wait.ts";
 import {
   type Life,
@@ -42,6 +42,7 @@ export interface Outcome {
 }
 
 const STACK_FILE = fileURLToPath(new URL("./stack.yaml", import.meta.url));
+const PUBLIC_PORT_FILE = fileURLToPath(new URL("./public-port.yaml", import.meta.url));
 const CONTAINERS = { db: 1, client: 3, idle: 3 };
 const SOON_MS = 30_000;
 /** After a gap begins, Skep's longest wait is over by then: 15 s, and 15 s more for a leader. */
@@ -110,12 +111,14 @@ class Scenario {
 
   async #deploy(): Promise<void> {
     const hosts = this.#hosts;
-    this.#begin("deploy with 0.2.0", nothing);
+    const { release } = this.#options;
+    this.#begin(`deploy with ${release}`, nothing);
     for (const host of hosts.nodes) this.#records.follow(host);
     await loadPostgresImage(hosts.nodes);
     for (const host of hosts.nodes) host.syncDisks();
     await hosts.init();
     const flags = ["--detach", "--resolve-image", "never", "--compose-file", STACK_FILE];
+    if (release === LAST_RELEASE) flags.push("--compose-file", PUBLIC_PORT_FILE);
     await hosts.first.dockerOk("stack", "deploy", ...flags, STACK);
     await this.#settle();
   }
