@@ -13,9 +13,9 @@ EOF
 PASSWORD=one skep up
 skep up --careful # fails
 PASSWORD=one DATA=data2 skep up --careful # fails
-PASSWORD=one DATA=data2 skep up
+PASSWORD=one DATA=data2 skep up # fails without a terminal
 PASSWORD=one skep up --yes
-CI=true skep up
+CI=true skep up # fails
 PASSWORD=one CACHE=cache2 skep up --careful
 PASSWORD=one skep up --yes
 PASSWORD=one DATA_PATH=/srv skep up --careful # fails
