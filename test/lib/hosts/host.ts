@@ -199,6 +199,11 @@ export class Host extends TestNode {
     this.#daemon = undefined;
   }
 
+  /** A stopped engine answers nothing, and its containers keep running. */
+  signalEngine(signal: "SIGSTOP" | "SIGCONT"): void {
+    process.kill(commandPid(this.#daemon.pid), signal);
+  }
+
   override docker(...args: readonly string[]): Promise<CommandResult> {
     return this.run("docker", "-H", this.host, ...args);
   }

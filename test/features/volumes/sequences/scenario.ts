@@ -3,6 +3,7 @@ import { COPIES } from "./copies.ts";
 import { COPY_COMMANDS } from "./copy-commands.ts";
 import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
+import { FINDINGS } from "./findings.ts";
 import { FOLDERS } from "./folders.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
@@ -32,6 +33,7 @@ export const program = sequenceProgram({
   edits: EDITS,
   looks: LOOKS,
   refusals: REFUSALS,
+  findings: FINDINGS,
   replicas: REPLICAS,
   deploys: DEPLOYS,
   recipes: RECIPES,
