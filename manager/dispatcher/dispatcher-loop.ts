@@ -145,17 +145,18 @@ export class LeaderLoop {
     checkProtocol(wire.protocolVersion);
     const node = store.view((tx) => tx.get("node", nodeId));
     if (node === undefined) throw removed(nodeId);
-    const mayWork = !wire.skepVersion || this.#checkVersion(node, parseVersion(wire.skepVersion));
+    const version = wire.skepVersion ? parseVersion(wire.skepVersion) : undefined;
+    const staysDown = version !== undefined && this.#checkVersion(node, version) === "stays down";
     const earlier = this.#sessions.get(nodeId);
     // First, so that a refused node loses its old session too.
     if (earlier !== undefined) this.#replace(earlier, wire.previousSession ?? "");
     const introduction = this.#incoming.hello(nodeId, wire, peer);
     const session = this.#welcome(node, stream);
-    session.staysDown = !mayWork;
+    session.staysDown = staysDown;
     this.#reports.node(nodeId, { ...introduction, hasSteppedDown });
     const tasks = this.#loadTasks(session);
     const becomeReady = (): void => {
-      if (session.staysDown || this.#sessions.get(nodeId) !== session) return;
+      if (staysDown || this.#sessions.get(nodeId) !== session) return;
       this.#reports.node(nodeId, { state: { state: "ready", message: "", at: clock.now() } });
     };
     // After a power cut its tasks still count as running, and would displace their replacements.
@@ -171,18 +172,18 @@ export class LeaderLoop {
   }
 
   /**
-   * Returns false for a node below the cluster's level that is down. It stays down, but needs a
-   * session to hear which of its tasks were replaced.
+   * Refuses a node below the cluster's level. If it is down and has the previous release, it stays
+   * down, but gets a session to hear which of its tasks were replaced.
    */
-  #checkVersion(node: Node, version: string): boolean {
+  #checkVersion(node: Node, version: string): "works" | "stays down" {
     const name = hostnameOf(node);
     // This manager may have begun to lead after the control port has admitted the call.
     const refusal = isTooOld(version)
       ? new ClusterError("FAILED_PRECONDITION", tooOldText(name, version))
       : this.#options.store.view((tx) => belowLevel(tx, name, version));
-    if (refusal === undefined) return true;
+    if (refusal === undefined) return "works";
     this.awaitUpgrade(node, version);
-    if (node.status.state === "down" && !isTooOld(version)) return false;
+    if (node.status.state === "down" && !isTooOld(version)) return "stays down";
     throw refusal;
   }
 
