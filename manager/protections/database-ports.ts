@@ -1,5 +1,6 @@
 /** Guards against publishing a database to the internet with a line that was meant for a laptop. */
 
+import { databaseOfPort } from "../../shared/domain/images/databases.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
@@ -23,29 +24,6 @@ import { type Earlier, earlierOf } from "./earlier.ts";
 import { stackOf } from "./next-claims.ts";
 import type { PortHarm } from "./ports.ts";
 
-/** By the port inside the container. Ports that web applications use too, such as 8123, are missing. */
-const DATABASES: ReadonlyMap<string, string> = new Map([
-  ["1433/tcp", "SQL Server"],
-  ["1521/tcp", "Oracle"],
-  ["2379/tcp", "etcd"],
-  ["3306/tcp", "MySQL"],
-  ["5432/tcp", "PostgreSQL"],
-  ["5984/tcp", "CouchDB"],
-  ["6379/tcp", "Redis"],
-  ["6432/tcp", "PgBouncer"],
-  ["7687/tcp", "Neo4j"],
-  ["8086/tcp", "InfluxDB"],
-  ["8529/tcp", "ArangoDB"],
-  ["9042/tcp", "Cassandra"],
-  ["9200/tcp", "Elasticsearch"],
-  ["9300/tcp", "Elasticsearch"],
-  ["11211/tcp", "Memcached"],
-  ["11211/udp", "Memcached"],
-  ["26257/tcp", "CockroachDB"],
-  ["26379/tcp", "Redis Sentinel"],
-  ["27017/tcp", "MongoDB"],
-  ["28015/tcp", "RethinkDB"],
-]);
 /** A range of media or FTP ports includes such a number by chance. */
 const MIN_RANGE_PORTS = 100;
 
@@ -72,7 +50,7 @@ function openedDatabases(
   if (isOnPurpose || listensItself || portsOf(spec).length >= MIN_RANGE_PORTS) return [];
   const opened = portsOf(spec).flatMap((port) => {
     const { targetPort, protocol } = portOf(port);
-    const database = DATABASES.get(portKey(targetPort, protocol));
+    const database = databaseOfPort(portKey(targetPort, protocol))?.name;
     if (database === undefined || statedAddresses(spec, port) !== undefined) return [];
     return isPublished(earlier, port, spec, before) ? [] : { database, mapping: mappingOf(port) };
   });

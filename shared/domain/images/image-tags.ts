@@ -1,12 +1,10 @@
 /** Reads from an image's name whether its tag may move to a new major version, and who publishes it. */
+import { databaseOfImage } from "./databases.ts";
 import { taggedImage } from "./image-name.ts";
 
 /** The number in `alpine3.20` or `ubuntu-24.04` is not the program's. */
 const BASE_SYSTEM =
   /(?<![a-z])(?:alpine|ubuntu|debian|ubi|oraclelinux|ol|el|centos|rocky(?:linux)?|ltsc|amd|arm|aarch|x86|jdk|jre|php|python)[-_]?\d[\d.v]*/g;
-/** A new major version of these changes or refuses the files of the one before. */
-const DATA_SERVER =
-  /^(?:postgres(?:ql)?|postgis|pgvector|timescaledb(?:-ha)?|mysql|mariadb|percona(?:-server)?|mongo(?:db)?|redis|valkey|elasticsearch|opensearch|rabbitmq|influxdb|cassandra|couchdb|neo4j|clickhouse(?:-server)?|cockroach|etcd|kafka|meilisearch)$/;
 
 function partsOf(image: string): { readonly path: readonly string[]; readonly tag: string } {
   const name = taggedImage(image.split("@")[0] ?? "");
@@ -20,7 +18,7 @@ export function namesMajorVersion(image: string): boolean {
 }
 
 export function isDataServer(image: string): boolean {
-  return DATA_SERVER.test(partsOf(image).path.at(-1) ?? "");
+  return databaseOfImage(image) !== undefined;
 }
 
 /** True if a login says nothing of the image's owner: one for Docker Hub goes with every image there. */
