@@ -152,6 +152,32 @@ test("an import takes nothing from the shell, and cuts no password at a $", asyn
   await expect(readEnvFile(context, "b.env")).rejects.toThrow("single quotes");
 });
 
+test("an import has its own project's name, and no path or proxy of this machine", async () => {
+  const url = "URL=postgres://db/${COMPOSE_PROJECT_NAME}\n";
+  checkout({
+    "named.env": `COMPOSE_PROJECT_NAME=shop\n${url}`,
+    "plain.env": `${url}HTTP_PROXY=own\nP=\${HTTP_PROXY} # not $HOME\n`,
+    "home.env": "DATA=${HOME}/data\n",
+    "folder.env": "DATA=${PWD}/data\n",
+  });
+  vi.stubEnv("HTTP_PROXY", MARKER);
+  const read = async (file) =>
+    (await readEnvFile(context, file, "staging")).map((one) => one.Value);
+  expect(await read("named.env")).toEqual(["shop", "postgres://db/shop"]);
+  expect(await read("plain.env")).toEqual(["own", "own", "postgres://db/staging"]);
+  await expect(read("home.env")).rejects.toThrow("uses HOME, and would get this machine's");
+  await expect(read("folder.env")).rejects.toThrow("uses PWD");
+});
+
+test("an import names the line of a wrong name, and of bytes that are no UTF-8", async () => {
+  checkout({
+    "a.env": 'A="1\n2=3"\n\n2FA_ISSUER=shop\n',
+    "b.env": Buffer.from("A=1\r\n# f\xfcr Tests\r\n", "latin1"),
+  });
+  await expect(readEnvFile(context, "a.env")).rejects.toThrow("a.env, line 4: expected a name");
+  await expect(readEnvFile(context, "b.env")).rejects.toThrow("b.env, line 2: expected text in");
+});
+
 test("the leader gives a service the environment that Compose would, and any value stays text", async () => {
   const forms = [
     "$N",

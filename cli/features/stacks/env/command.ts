@@ -99,7 +99,7 @@ async function importFile(
   options: ChangeOptions,
 ): Promise<void> {
   const stack = await chosenStack(context, options);
-  const all = await readEnvFile(context, file);
+  const all = await readEnvFile(context, file, stack);
   const settings = all.map(({ Name }) => Name).filter(isComposeSetting);
   if (settings.length > 0)
     context.note(`Compose's own settings are not stored: ${settings.join(", ")}.\n`);

@@ -2,35 +2,90 @@
 
 import { isUtf8 } from "node:buffer";
 import { devNull } from "node:os";
-import type { NamedValue } from "../../../../shared/domain/api/stack-variables.ts";
+import { isVariableName, type NamedValue } from "../../../../shared/domain/api/stack-variables.ts";
 import { readInputBytes } from "../../../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { runDocker } from "../../../project/docker-driver.ts";
+import { ASSIGNMENT } from "../../../project/read/env-limits.ts";
 import { checkLimits } from "../../../project/read/limits-driver.ts";
 import { parsePrinted, unsetIn } from "../../../project/read/printed.ts";
 import { CONFIG, readConfig } from "../../../project/read/reader-driver.ts";
-import { toolsEnvironment, withPrivateFile } from "../../../project/variables/compose-driver.ts";
+import {
+  NEEDED,
+  toolsEnvironment,
+  withPrivateFile,
+} from "../../../project/variables/compose-driver.ts";
+import { envFileNames } from "../../../project/variables/env-file.ts";
 import { askPassword } from "../../setup/machines/password-driver.ts";
+
+const PROJECT_NAME = "COMPOSE_PROJECT_NAME";
+
+interface EnvFile {
+  readonly file: string;
+  readonly text: string;
+  /** The variables whose values it reads. */
+  readonly used: ReadonlySet<string>;
+}
 
 /** Bytes that are no UTF-8 would turn into other characters. */
 async function readText(file: string): Promise<string> {
   const bytes = await readInputBytes(file);
   if (isUtf8(bytes)) return bytes.toString();
   const name = file === "-" ? "standard input" : file;
-  throw new CliError(EXIT.failed, `${name}: expected text in UTF-8. Put other data into a secret`);
+  const lines = bytes.toString("latin1").split("\n");
+  const line = lines.findIndex((one) => !isUtf8(Buffer.from(one, "latin1"))) + 1;
+  const ahead = "Save it as UTF-8, or put other data into a secret";
+  throw new CliError(EXIT.failed, `${name}, line ${line}: expected text in UTF-8. ${ahead}`);
 }
 
-/** Has Compose parse the file, as a service's `env_file`. The shell's variables stay out of it. */
+/** Nothing of this machine gets into a value. The project's name is the file's own, or the stack's. */
 export async function readEnvFile(
   context: CliContext,
   file: string,
+  stack: string,
 ): Promise<readonly NamedValue[]> {
-  const { printed, warnings } = await withPrivateFile(await readText(file), (path) => {
+  const text = await readText(file);
+  refuseWrongName(file, text);
+  const used = new Set(envFileNames(text).used);
+  const values = await parse(context, { file, text, used }, "probe");
+  const machine: NodeJS.ProcessEnv = { ...process.env, PWD: process.cwd() };
+  const leaked = [...NEEDED, "PWD"].find(
+    (name) => used.has(name) && values.some(({ Value }) => Value.includes(machine[name] || "\0")),
+  );
+  if (leaked !== undefined) {
+    const fault = `a value in ${file} uses ${leaked}, and would get this machine's`;
+    throw new CliError(EXIT.failed, `${fault}. Write the path out`);
+  }
+  if (!used.has(PROJECT_NAME)) return values;
+  const project = values.find(({ Name }) => Name === PROJECT_NAME)?.Value || stack;
+  return parse(context, { file, text, used }, project);
+}
+
+/** What is no name may be a value that has lost its name, so it is not quoted. */
+function refuseWrongName(file: string, text: string): void {
+  const wrong = text.matchAll(ASSIGNMENT).find(([, name = ""]) => !isVariableName(name));
+  if (wrong === undefined) return;
+  const line = text.slice(0, wrong.index).split("\n").length;
+  const expected = "expected a name with a letter or _ first, of at most 255 characters";
+  throw new CliError(EXIT.failed, `${file}, line ${line}: ${expected}`);
+}
+
+/** Has Compose parse the file, as a service's `env_file`. */
+async function parse(
+  context: CliContext,
+  { file, text, used }: EnvFile,
+  project: string,
+): Promise<readonly NamedValue[]> {
+  const tools = Object.entries(toolsEnvironment());
+  const env = Object.fromEntries(
+    tools.filter(([name]) => NEEDED.includes(name) || !used.has(name)),
+  );
+  const { printed, warnings } = await withPrivateFile(text, (path) => {
     checkLimits([], [path]);
     const input = JSON.stringify({ services: { probe: { image: "probe", env_file: [path] } } });
-    const args = ["compose", "--project-name", "probe", "--env-file", devNull, "--file", "-"];
-    const run = { input, env: toolsEnvironment(), nextStep: `Compose cannot read ${file}.` };
+    const args = ["compose", "--project-name", project, "--env-file", devNull, "--file", "-"];
+    const run = { input, env, nextStep: `Compose cannot read ${file}.` };
     return readConfig(context, (note) =>
       runDocker(context, [...args, ...CONFIG], {
         ...run,
