@@ -15,9 +15,7 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { isPreview } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { membersOf, nameOf } from "../stacks/members.ts";
-
-/** The `setIndex` of a value that nobody has set on the preview itself. Each deploy renews those. */
-const INHERITED = 0;
+import { INHERITED } from "../stacks/variables/inherited.ts";
 
 interface VariablePlan {
   /** Undefined if the parent has no variables, and so deploys with its checkout's `.env`. */

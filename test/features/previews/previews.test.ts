@@ -1,5 +1,7 @@
 /** The leader keeps a preview apart from all other stacks, from its creation to its removal. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { outdatedInPreview } from "../../../manager/features/stacks/variables/inherited.ts";
+import { reportVariables } from "../../../manager/features/stacks/variables/routes.ts";
 import { SNAPSHOT_WRITES } from "../../lib/model-disk.ts";
 import {
   app,
@@ -234,6 +236,24 @@ describe("a preview's variables", () => {
     });
     await remove();
     expect(cluster.tracesOf(STACK)).toEqual([]);
+  });
+
+  test("are marked as waiting from a change in the parent until the next deploy", async () => {
+    const waiting = () => cluster.store.view((tx) => outdatedInPreview(tx, STACK));
+    const marked = () => cluster.store.view((tx) => reportVariables(tx, "staging", true));
+    const first = { A: "1", KEY: "1", OWN: "1", SITE: "https://staging.test/a" };
+    await set("staging", first, { IsImport: true });
+    await admin.open();
+    await set(STACK, { OWN: "mine" });
+    expect(waiting()).toEqual([]);
+    await set("staging", { KEY: "2", OWN: "2" }, { ForPreviews: true });
+    await set("staging", { SITE: "https://staging.test/b" });
+    expect(waiting()).toEqual(["KEY", "SITE"]);
+    expect(marked().ForPreviews.map(({ Waits }) => Waits)).toEqual([true, undefined]);
+    await admin.open();
+    expect(waiting()).toEqual([]);
+    await admin.act("change-variables", "staging", { Remove: ["KEY"], ForPreviews: true });
+    expect(waiting()).toEqual(["KEY"]);
   });
 
   test("name no outside host unless they are overridden or shared", async () => {

@@ -7,15 +7,17 @@ import type {
 import type { Variable } from "../../../../shared/domain/objects.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import { type Handler, idOf, type JsonAnswer, json, type Route, read } from "../../../api/route.ts";
+import { previewsIn } from "../../../store/previews.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { nameOf } from "../members.ts";
 import { actingOnStack } from "../routes.ts";
 import { historyOfStack } from "../versions.ts";
 import { earlierValuesIn } from "./earlier-values.ts";
+import { outdatedInPreview } from "./inherited.ts";
 import { differingNames } from "./record.ts";
 import { reaching } from "./uses.ts";
 
-function reportOf(tx: ReadTx, stack: string, hasValues: boolean): VariablesReport {
+export function reportVariables(tx: ReadTx, stack: string, hasValues: boolean): VariablesReport {
   const record = tx.get("stackVariables", stack);
   if (record === undefined) return { Revision: 0, Variables: [], ForPreviews: [] };
   const rowOf = ({ name, value, login }: Variable): VariableReport => ({
@@ -31,7 +33,11 @@ function reportOf(tx: ReadTx, stack: string, hasValues: boolean): VariablesRepor
   const differing = [
     ...differingNames(variables?.values ?? [], record.values),
     ...services.flatMap(({ spec }) => earlierValuesIn(tx, history, spec)).map(({ name }) => name),
+    ...outdatedInPreview(tx, stack),
   ];
+  const ofPreviews = previewsIn(tx).flatMap(({ id, preview }) =>
+    preview.parent === stack ? outdatedInPreview(tx, id) : [],
+  );
   const withUses = (variable: Variable): VariableReport => {
     const UsedBy = users.flatMap(({ name, reaches }) => (reaches(variable.name) ? name : []));
     const Waits =
@@ -41,13 +47,16 @@ function reportOf(tx: ReadTx, stack: string, hasValues: boolean): VariablesRepor
   return {
     Revision: record.revision,
     Variables: record.values.map(hasValues ? withUses : rowOf),
-    ForPreviews: record.forPreviews.map(rowOf),
+    ForPreviews: record.forPreviews.map((one) => ({
+      ...rowOf(one),
+      ...(hasValues && ofPreviews.includes(one.name) && { Waits: true }),
+    })),
   };
 }
 
 function listing(hasValues: boolean): Handler<JsonAnswer<VariablesReport>, never> {
   return (request, ports) =>
-    read(ports, request.signal, (tx) => json(reportOf(tx, idOf(request), hasValues)));
+    read(ports, request.signal, (tx) => json(reportVariables(tx, idOf(request), hasValues)));
 }
 
 export const VARIABLE_ROUTES: readonly Route[] = [
