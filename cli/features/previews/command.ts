@@ -15,7 +15,7 @@ import { factLines, type OutputOptions, renderRows } from "../../base/output.ts"
 import { parseCount, usageError } from "../../base/units.ts";
 import { type CliContext, gather, sayObject, warn, withOutput } from "../../context/context.ts";
 import { expiryText, grantsIn, parseSeconds, withGrants } from "../access/rights.ts";
-import { listPreviews, removePreview } from "./remove-driver.ts";
+import { listPreviews, removePreviews } from "./remove-driver.ts";
 
 interface EnableOptions extends OutputOptions {
   readonly domain?: string;
@@ -79,7 +79,7 @@ export function registerPreviews(program: Command, context: CliContext): void {
     .action(async (names: readonly string[], options: RemoveOptions) => {
       const all = await listPreviews(context);
       const chosen = new Set(names.flatMap((name) => previewCalled(all, name, options) ?? []));
-      for (const one of chosen) await removePreview(context, one);
+      await removePreviews(context, [...chosen]);
     });
 }
 

@@ -1,8 +1,9 @@
-/** Lists previews, and removes one. */
+/** Lists previews, and removes them. */
 import { PREVIEWS_PATH, type PreviewReport } from "../../../shared/features/previews/api.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
-import type { CliContext } from "../../context/context.ts";
+import { type CliContext, warn } from "../../context/context.ts";
 import { pollPatiently } from "../../context/follow-progress.ts";
 
 const REMOVAL_MS = 5 * 60_000;
@@ -16,7 +17,20 @@ export function previewPath(stack: string): `${typeof PREVIEWS_PATH}/${string}` 
   return `${PREVIEWS_PATH}/${encodeURIComponent(stack)}`;
 }
 
-export async function removePreview(context: CliContext, preview: PreviewReport): Promise<void> {
+/** One that waits or is refused holds up no other. The error names each of those. */
+export async function removePreviews(
+  context: CliContext,
+  previews: readonly PreviewReport[],
+): Promise<void> {
+  const results = await Promise.allSettled(previews.map((one) => removePreview(context, one)));
+  const [first, ...others] = results.flatMap((one) =>
+    one.status === "rejected" ? one.reason : [],
+  );
+  for (const error of others) warn(context, messageOf(error));
+  if (first !== undefined) throw first;
+}
+
+async function removePreview(context: CliContext, preview: PreviewReport): Promise<void> {
   await context.api().call(previewPath(preview.Stack), { method: "DELETE" });
   await awaitRemoval(context, preview);
   context.write(`Removed the preview ${preview.Stack}\n`);
