@@ -23,6 +23,13 @@ describe("renderRows", () => {
     expect(renderRows(rows, columns, ["raw"], options)).toBe(expected);
   });
 
+  test("pads no row to the length of a very long cell", () => {
+    const long = { ID: "e", Name: "x".repeat(100_000), Ports: "p" };
+    const [heading, , second, last] = renderRows([...rows, long], columns, [], {}).split("\n");
+    expect([heading, second]).toEqual(["ID    NAME       PORTS", "d     database   *:80->80/tcp"]);
+    expect(last).toBe(`e     ${long.Name}   p`);
+  });
+
   test("prints only the heading for an empty table, nothing for an empty list", () => {
     expect(renderRows([], columns, [], {})).toBe("ID   NAME   PORTS\n");
     expect(renderRows([], columns, [], { quiet: true })).toBe("");

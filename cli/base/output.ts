@@ -72,16 +72,24 @@ function templateTable(
   return align([headings, ...rows.map((row) => split(template).map((part) => expand(part, row)))]);
 }
 
+/** A longer cell shifts only its own row, so that the others are not padded to its length. */
+const MAX_COLUMN = 200;
+
 /** A line break in a value would forge a row. */
 function align(given: readonly (readonly string[])[]): string {
   const cells = given.map((row) => row.map((cell) => plainLine(cell)));
   const widths = (cells[0] ?? []).map((_cell, column) =>
-    Math.max(...cells.map((row) => [...(row[column] ?? "")].length)),
+    cells
+      .map((row) => [...(row[column] ?? "")].length)
+      .reduce((most, width) => (width > MAX_COLUMN ? most : Math.max(most, width)), 0),
   );
   return joinLines(
     cells.map((row) =>
       row
-        .map((cell, column) => cell + " ".repeat((widths[column] ?? 0) - [...cell].length))
+        .map(
+          (cell, column) =>
+            cell + " ".repeat(Math.max(0, (widths[column] ?? 0) - [...cell].length)),
+        )
         .join("   ")
         .trimEnd(),
     ),
