@@ -4,6 +4,13 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { eventually } from "../../../test/lib/wait.ts";
 import { createMonitorServer } from "./monitor-server.ts";
 
+const OF_PROXY = [
+  "VIRTUAL_HOST=shop.test",
+  "EXTERNAL_HTTP_PORT=8080",
+  "EXTERNAL_HTTPS_PORT=8443",
+  "ENABLE_HTTP_ON_MISSING_CERT=false",
+  "ACME_HTTP_CHALLENGE_LOCATION=false",
+];
 const SECRET = "hunter2";
 const LONG_LOG = "a line of the log\n".repeat(200_000);
 const TASK_SPEC = { ContainerSpec: { Image: "app", Env: [`A=${SECRET}`], Args: [SECRET] } };
@@ -13,7 +20,7 @@ const DOCUMENTS = {
   "/containers/web.1/json": {
     Args: [SECRET],
     State: { Pid: 7, Health: { Status: "healthy", Log: [{ Output: SECRET }] } },
-    Config: { Tty: true, Cmd: [SECRET], Env: [`A=${SECRET}`, "VIRTUAL_HOST=shop.test"] },
+    Config: { Tty: true, Cmd: [SECRET], Env: [`ACME_EAB_HMAC_KEY=${SECRET}`, ...OF_PROXY] },
     HostConfig: { NetworkMode: "host", LogConfig: { Type: "loki", Config: { url: SECRET } } },
   },
   "/images/ghcr.io/shop/app:1/json": { Id: "i", Config: { Env: [SECRET] } },
@@ -89,7 +96,7 @@ test.each(Object.keys(DOCUMENTS))("%s comes without variables and commands", asy
 test("a container keeps what proxies and collectors read", async () => {
   expect(JSON.parse((await ask("GET /containers/web.1/json")).body)).toEqual({
     State: { Pid: 7, Health: { Status: "healthy" } },
-    Config: { Tty: true, Env: ["VIRTUAL_HOST=shop.test"] },
+    Config: { Tty: true, Env: OF_PROXY },
     HostConfig: { NetworkMode: "host", LogConfig: { Type: "loki" } },
   });
 });
