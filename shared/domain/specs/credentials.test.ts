@@ -6,13 +6,14 @@ const names = (text: string): string[] => text.trim().split(/\s+/);
 test.each(
   names(`POSTGRES_PASSWORD PGPASSWORD MYSQL_PWD DB_PASS PW SECRET_KEY SECRET_KEY_BASE APP_KEYS APIKEY
     GITHUB_TOKEN JWT_SECRET AWS_SECRET_ACCESS_KEY DB_PASSWORD_2 ADMIN_PASSWORD_HASH apiKey
-    spring.datasource.password --requirepass`),
+    spring.datasource.password --requirepass NEO4J_AUTH REDIS_AUTH RABBITMQ_ERLANG_COOKIE JWT_SALT`),
 )("%s is a credential", (name) => expect(namesCredential(name)).toBe(true));
 
 test.each(
   names(`PASSWORD_FILE KEYBOARD KEYBOARD_LAYOUT MONKEY BYPASS COMPASS KEYCLOAK_URL TOKEN_TTL MAX_TOKENS
     KEY_PREFIX PASSWORD_MIN_LENGTH MYSQL_ALLOW_EMPTY_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD SSH_PUBLIC_KEY
-    CACHE_KEY PROXY_PASS PWD SECRETARY TOKENIZER AWS_ACCESS_KEY_ID`),
+    CACHE_KEY PROXY_PASS PWD SECRETARY TOKENIZER AWS_ACCESS_KEY_ID
+    ENABLE_AUTH SMTP_AUTH SESSION_SECURE_COOKIE COOKIE_DOMAIN SALT_ROUNDS`),
 )("%s is no credential", (name) => expect(namesCredential(name)).toBe(false));
 
 test.each([

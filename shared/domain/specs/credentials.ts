@@ -1,13 +1,13 @@
 /** Tells by its name whether a variable or an option holds a password, a key or a token. */
 
 const CREDENTIAL =
-  /(?:password|passwd|passphrase|secret|token)$|^(?:db|root|admin|user|require)?(?:pass|pwd?)$|^(?:api|access|secret|private|master|auth|license)?keys?$|^masterauth$/;
+  /(?:password|passwd|passphrase|secret|token|salt|pepper)$|^(?:db|root|admin|user|require)?(?:pass|pwd?)$|^(?:api|access|secret|private|master|auth|license)?keys?$|^(?:master)?auth$|^cookie$/;
 /** These may follow the word that tells, as in `SECRET_KEY_BASE`. */
 const SUFFIX = /^(?:base|base64|b64|hash|hex|prod|production|staging|)$/;
 /** These make a switch of the name, as in `MYSQL_ALLOW_EMPTY_PASSWORD`. */
 const SWITCH = /^(?:allow|random|use|enable|disable|skip|no)$/;
 const NO_CREDENTIAL =
-  /(?:^|_)(?:(?:public|pub|site|cache|sort|primary|partition|routing|shard)_keys?|proxy_pass)$|^pwd$/;
+  /(?:^|_)(?:(?:public|pub|site|cache|sort|primary|partition|routing|shard)_keys?|proxy_pass|secure_cookie|smtp_auth)$|^pwd$/;
 
 const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s@]{0,256})@/g;
 /** Like `--password=x` or `;Password=x`, and like `--requirepass x`. */
