@@ -105,6 +105,18 @@ describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 600_00
     expect(statSync(file).blocks).toBeLessThan(10_000);
   });
 
+  test("keeps the holes of a large file that grows", async () => {
+    shell(
+      volume,
+      "head -c 3000001 /dev/urandom > 'large '; head -c 5000000 /dev/urandom > shrinks",
+    );
+    const file = join(await update(), "large ");
+    const grow = "truncate -s 200M 'large '; echo a >> 'large '; truncate -s 400M 'large '";
+    shell(volume, `echo tail >> 'large '; ${grow}; truncate -s 2M shrinks`);
+    await expectEqualCopy();
+    expect(statSync(file).blocks).toBeLessThan(10_000);
+  });
+
   test("misses no write through mmap to a page that is dirty already", async () => {
     const calls = process.arch === "arm64" ? "(222, 63)" : "(9, 0)";
     const program = `my ($mmap, $read) = ${calls}; $| = 1; open my $file, "+<", "mapped" or die;

@@ -13,7 +13,8 @@ export const FILES = "files";
 
 export const MIRROR: Purpose = {
   title: "a mirror",
-  programs: "sh setpriv bash rsync find xargs rm mv mkdir cut sed sort uniq comm join".split(" "),
+  programs:
+    "sh setpriv bash rsync find xargs rm mv mkdir cut sed sort uniq comm join truncate".split(" "),
 };
 
 /** find exits with 1 and rsync with 23 or 24 if a file vanishes. The caller judges their complaints. */
@@ -25,13 +26,15 @@ mkdir -p work "${FILES}/$name"
 cd work
 export TMPDIR=$PWD
 
-# Lists the folder in $1, with the flush at $2. Writes the large files that have one name to $3.
+# Lists the folder in $1, with the flush at $2. Writes the large files that have one name to $3,
+# and with their sizes to $3-sizes.
 list() (
   cd "$1"
   find "$name" -xdev -ignore_readdir_race \( \
     \( -newerct "$2" -printf '%i ? ' -o -printf '%i %C@ ' \) \
     \( -type d -printf 'd 0 %T@ %p\0' -o -printf '%y %s %T@ %p\0' \) \
-    \) -type f -links 1 -size +1M -fprint0 "$TMPDIR/$3" || [ $? = 1 ]
+    \) -type f -links 1 -size +1M -fprint0 "$TMPDIR/$3" \
+    -fprintf "$TMPDIR/$3-sizes" '%s/%p\0' || [ $? = 1 ]
 )
 paths() { cut -z -d ' ' -f 6- "$@" | sort -z; }
 
@@ -52,6 +55,7 @@ sed -z '/^[0-9]* ? /d' ../copied | sort -z --stable -k 3 - held | uniq -z -f 2 -
 paths sound >sound-paths
 paths held | comm -z -23 - sound-paths >unsound-paths
 sort -z -o large-held large-held
+sort -z -o large-held-sizes large-held-sizes
 echo ready
 read -r
 
@@ -68,6 +72,10 @@ comm -z -23 outdated patched | sort -z -r | (
   cd ../${FILES}
   xargs -0 -r sh -c 'exec find "$@" -maxdepth 0 \( ! -type d -o -empty \) -delete' sh
 )
+# A copy first grows by a hole. rsync then finds the source's new holes there, and skips them.
+sort -z large-sizes | comm -z -23 - large-held-sizes | while IFS=/ read -r -d '' size path; do
+  [ ! -f "../${FILES}/$path" ] || truncate -s "$size" "../${FILES}/$path"
+done
 copy patched --inplace --no-whole-file
 copy fresh --hard-links --sparse
 mv listed ../copied`;
