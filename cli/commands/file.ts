@@ -13,6 +13,7 @@ import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { matchOf } from "../api/find-named.ts";
+import { type GuardOptions, guarded, withGuards } from "../api/guard-driver.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
@@ -77,12 +78,11 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       const answer = await context.api().call(`${path}/create`, { method: "POST", body });
       context.write(`${answer.ID}\n`);
     });
-  file
-    .command("set")
+  withGuards(file.command("set"))
     .description(`Create a ${kind}, or give it new data: the services that use it follow`)
     .argument("<name>")
     .argument("[file]", "Standard input by default", "-")
-    .action(async (name: string, source: string) => {
+    .action(async (name: string, source: string, options: GuardOptions) => {
       const api = context.api();
       const at = `${path}/${encodeURIComponent(name)}` as const;
       const { whole: found } = await matchOf(name, api.find(at));
@@ -93,12 +93,11 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
         Name,
         Data: readSource(kind, source).toString("base64"),
       };
-      const query = { version: found?.Version.Index };
-      await api.call(found === undefined ? `${path}/create` : `/skep/v1${at}/update`, {
-        method: "POST",
-        query,
-        body,
-      });
+      const version = found?.Version.Index;
+      const route = found ? (`/skep/v1${at}/update` as const) : (`${path}/create` as const);
+      await guarded(context, options, (consent) =>
+        api.call(route, { method: "POST", query: { version, ...consent }, body }),
+      );
       context.write(`${(await api.call(`${path}/${encodeURIComponent(Name)}`)).ID}\n`);
     });
   withOutput(file.command("history"))

@@ -5,6 +5,7 @@
 
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { credentialsIn, namesCredential } from "../../shared/domain/specs/credentials.ts";
+import { variablesOf } from "../../shared/domain/specs/spec-parts.ts";
 import type { Harm } from "../../shared/node/judge.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { type ChangeRule, eachService, type Fact, WRITTEN_SPECS } from "../judge/change.ts";
@@ -49,12 +50,6 @@ function emptied(stored: ServiceSpec, spec: ServiceSpec): readonly Omit<Harm, "n
   const ahead =
     "Check that the deploy's variables are set, or take the empty value's option out of the command";
   return [...harms, { text, ahead }];
-}
-
-/** `docker stack deploy` sends the bare name of a variable that it should pass on and lacks. */
-function variablesOf({ TaskTemplate }: ServiceSpec): ReadonlyMap<string, string> {
-  const entries = (TaskTemplate?.ContainerSpec?.Env ?? []).map((one) => one.split("="));
-  return new Map(entries.map(([name = "", ...value]) => [name, value.join("=")]));
 }
 
 function commandOf({ TaskTemplate }: ServiceSpec): string {

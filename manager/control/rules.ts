@@ -11,6 +11,7 @@ import { HOST_PORT, SECOND_PORT } from "../protections/open-ports.ts";
 import { PORT_ADDRESS } from "../protections/ports.ts";
 import { ROTATED_SECRET } from "../protections/revived-secrets.ts";
 import { SITE_PROTECTION } from "../protections/rules.ts";
+import { DATABASE_PASSWORD } from "../volumes/first-password.ts";
 import { MOUNT_RULES } from "../volumes/mounts/rules.ts";
 import { NODE_ANSWERS } from "../volumes/sole-writers.ts";
 import { alterationsIn } from "./alterations.ts";
@@ -34,6 +35,7 @@ export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRul
     ROTATED_SECRET,
     MOVED_TAG,
     EMPTIED_CREDENTIAL,
+    DATABASE_PASSWORD,
     HIDDEN_FILES,
     ...MOUNT_RULES,
     NODE_ANSWERS,

@@ -2716,6 +2716,8 @@ export namespace skep {
 
             isPinned: boolean;
 
+            firstValues: { [k: string]: string };
+
             static encode(message: skep.v1.MountRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MountRecord & skep.v1.MountRecord.$Shape;
@@ -2766,6 +2768,8 @@ export namespace skep {
                 writers?: (string|null);
 
                 isPinned?: (boolean|null);
+
+                firstValues?: ({ [k: string]: string }|null);
 
                 $unknowns?: Uint8Array[];
             }

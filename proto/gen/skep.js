@@ -8171,6 +8171,7 @@ export const skep = $root.skep = (() => {
                 this.nodeIds = [];
                 this.innerTargets = [];
                 this.otherNames = [];
+                this.firstValues = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -8218,6 +8219,8 @@ export const skep = $root.skep = (() => {
             MountRecord.prototype.writers = "";
 
             MountRecord.prototype.isPinned = false;
+
+            MountRecord.prototype.firstValues = $util.emptyObject;
 
             MountRecord.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -8271,6 +8274,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.writers);
                 if (message.isPinned != null && $Object.hasOwnProperty.call(message, "isPinned") && message.isPinned !== false)
                     writer.uint32(/* id 21, wireType 0 =*/168).bool(message.isPinned);
+                if (message.firstValues != null && $Object.hasOwnProperty.call(message, "firstValues"))
+                    for (let keys = $Object.keys(message.firstValues), i = 0; i < keys.length; ++i)
+                        writer.uint32(/* id 40, wireType 2 =*/322).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.firstValues[keys[i]]).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8284,7 +8290,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -8482,6 +8488,42 @@ export const skep = $root.skep = (() => {
                                 message.isPinned = value;
                             else
                                 delete message.isPinned;
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.firstValues === $util.emptyObject)
+                                message.firstValues = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.firstValues, key);
+                            message.firstValues[key] = value;
                             continue;
                         }
                     }

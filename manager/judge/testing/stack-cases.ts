@@ -3,7 +3,7 @@
 import { rollOut } from "../../features/secret-rollouts/roll-out.ts";
 import { bundleFor, DAY_MS, START_MS } from "../../features/sites/certificates/testing/bundles.ts";
 import { app, file, NETWORK, secret } from "../../features/stacks/testing.ts";
-import { DEPLOYS, edit, label, labelled, OF_FILES, only, sending } from "./case-parts.ts";
+import { DEPLOYS, edit, label, labelled, OF_FILES, only, sending, volume } from "./case-parts.ts";
 import { doorsOf, ROLLBACK_DOORS, SPEC_DOORS, STACK } from "./world.ts";
 
 const OF_SKEP = only(SPEC_DOORS, "skep");
@@ -21,6 +21,7 @@ const LIMITED = app("web", {}, ports(port(8080, 80)));
 const LOCAL = { "skep.publish.bind": "127.0.0.1:8080:80/tcp" };
 const ADDRESS = { Labels: { "skep.publish.address": "192.0.2.1" } };
 const withKey = (version) => app("web", { Env: [`V=${version}`], ...secret("shop_key") });
+const postgres = (...Env) => app("db", { Image: "postgres:17", Env, ...volume("data") });
 const keyFile = (text) => ({ Secrets: [file("key", text)] });
 
 async function setSecret(world, name, text, query = "") {
@@ -273,6 +274,11 @@ export const STACK_CASES = {
         ],
       ],
     },
+  ],
+  "database-password": [
+    edit(postgres("POSTGRES_PASSWORD=x"), postgres("POSTGRES_PASSWORD=y"), [
+      ["service update --env-rm POSTGRES_PASSWORD shop_db", (world) => world.up([postgres()])],
+    ]),
   ],
   "emptied-credential": [
     edit(app("db", { Env: ["DB_PASSWORD=x"] }), app("db", { Env: ["DB_PASSWORD="] }), [

@@ -38,6 +38,7 @@ import {
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { firstValuesOf } from "../first-values.ts";
 import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { needsHome } from "../policy.ts";
@@ -160,6 +161,13 @@ export function impliedRecords(tx: ReadTx, service: Service): readonly MountReco
   return writtenBy(service)
     .filter((storage) => hasWritten(tx, service, storage))
     .map((storage) => newRecord(service, storage));
+}
+
+export function recordsWithFirstValues(tx: ReadTx, service: Service): readonly MountRecord[] {
+  return impliedRecords(tx, service).map((record) => {
+    const firstValues = firstValuesOf(tx, service.spec, record.target);
+    return Object.keys(firstValues).length === 0 ? record : { ...record, firstValues };
+  });
 }
 
 /** True if the service mounts the record's data at its image's `VOLUME`. */
@@ -306,8 +314,9 @@ export function noteRemoval(tx: WriteTx, service: Service): void {
   const splits = storagesOf(service)
     .filter((storage) => hasOwnData(service) && isSplitByTasks(tx, service, storage))
     .map((storage) => newRecord(service, storage, { state: "split" }));
+  const kept = tx.level >= 8 ? recordsWithFirstValues : impliedRecords;
   if (service.spec.Labels?.[STACK_LABEL])
-    writeRecords(tx, undone, [...impliedRecords(tx, service), ...splits]);
+    writeRecords(tx, undone, [...kept(tx, service), ...splits]);
   else writeRecords(tx, own, []);
 }
 

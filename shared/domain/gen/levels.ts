@@ -12,6 +12,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   mountRecord: [
     {"name":"the field MountRecord.writers","level":8,"path":["writers"]},
     {"name":"the field MountRecord.isPinned","level":8,"path":["isPinned"]},
+    {"name":"the field MountRecord.firstValues","level":8,"path":["firstValues"]},
   ],
   stackCommand: [
     {"name":"the field StackCommand.sourceJson","level":8,"path":["source"]},

@@ -1569,6 +1569,8 @@ export interface MountRecord {
   readonly writers?: Writers;
   /** the data count only at their target */
   readonly isPinned?: boolean;
+  /** Digests of the variables that a database read at its first start. */
+  readonly firstValues?: Readonly<Record<string, string>>;
 }
 
 export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Properties {
@@ -1595,6 +1597,7 @@ export function encodeMountRecord(value: MountRecord): skep.v1.MountRecord.$Prop
   if (value.otherNames !== undefined) wire.otherNames = value.otherNames.slice();
   if (value.writers !== undefined) wire.writers = value.writers;
   if (value.isPinned !== undefined) wire.isPinned = value.isPinned;
+  if (value.firstValues !== undefined) wire.firstValues = { ...value.firstValues };
   return wire;
 }
 
@@ -1622,6 +1625,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.otherNames?.length) value.otherNames = decodeList(wire.otherNames);
   if (wire.writers) value.writers = (wire.writers) as Writers;
   if (wire.isPinned) value.isPinned = wire.isPinned;
+  if (wire.firstValues) value.firstValues = { ...wire.firstValues };
   return value;
 }
 

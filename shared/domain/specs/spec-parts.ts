@@ -44,6 +44,12 @@ export function imageOf(spec: ServiceSpec): string {
   return spec.TaskTemplate?.ContainerSpec?.Image ?? "";
 }
 
+/** `docker stack deploy` sends the bare name of a variable that it should pass on and lacks. */
+export function variablesOf({ TaskTemplate }: ServiceSpec): ReadonlyMap<string, string> {
+  const entries = (TaskTemplate?.ContainerSpec?.Env ?? []).map((one) => one.split("="));
+  return new Map(entries.map(([name = "", ...value]) => [name, value.join("=")]));
+}
+
 /** Takes over the other spec's count of restarts by hand, whose change would replace all tasks. */
 export function withForceUpdateOf(other: ServiceSpec, spec: ServiceSpec): ServiceSpec {
   const ForceUpdate = other.TaskTemplate?.ForceUpdate ?? 0;
