@@ -74,11 +74,10 @@ function harmOf({ before }: ClientChange, { id, spec }: Service, variable: strin
     "start. The earlier value stays valid, and clients with the new one are locked out";
   const start = before.get("service", id) ? "First" : "Deploy it with the earlier value. Then";
   const change = `${start} change it in the database: for a password, ${step}`;
-  const remove = sh`service update --env-rm ${variable} ${name}`;
   const again = "and repeat this command";
   const ahead = {
-    skep: `${change}. Then accept this, or run \`skep ${remove}\` ${again}`,
-    docker: `${change}. Then run \`docker ${remove}\`, ${again}`,
+    skep: `${change}. Then accept this, or run \`${sh`skep service update --env-rm ${variable} ${name}`}\` ${again}`,
+    docker: `${change}. Then run \`${sh`docker service update --env-rm ${variable} ${name}`}\`, ${again}`,
   };
   return { name, text, ahead };
 }
