@@ -5,6 +5,7 @@ import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { expandHostname, type TemplateContext } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
+import { shortContainerId } from "../../shared/domain/tasks/task-name.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
 import { publishesIngress } from "../allocator/needs.ts";
@@ -15,7 +16,6 @@ type Names = Pick<
   "hostname" | "hostnameFromNode" | "containerId" | "leaving" | "routedPorts" | "standsIn"
 >;
 
-const SHORT_ID = /^[0-9a-f]{12}/;
 const UNDESCRIBED = { hostname: "", os: "", architecture: "" };
 const ANOTHER = { hostname: "x", os: "x", architecture: "x" };
 
@@ -39,8 +39,7 @@ export class MemberNames {
   /** The id and `leaving` change when `ready` does, so they cost the agents no further message. */
   of(task: Task, node: Node): Names {
     const { state, container } = task.status;
-    const [containerId] =
-      (state === "running" && SHORT_ID.exec(container?.containerId ?? "")) || [];
+    const containerId = state === "running" ? shortContainerId(container?.containerId) : undefined;
     const spec = this.#specs.get(specRevisionId(task.serviceId, task.specVersion));
     // Members of a clustered program must reach each other by their host names to become healthy.
     const standsIn = state === "starting" && !isUnwanted(task) && spec && sharedHostnameOf(spec);

@@ -43,6 +43,7 @@ function sameButForHotFields(before: Task, after: Task): boolean {
   return (
     before.serviceId === after.serviceId &&
     before.serviceName === after.serviceName &&
+    before.hostname === after.hostname &&
     before.slot === after.slot &&
     before.specVersion === after.specVersion &&
     before.networks === after.networks &&
@@ -78,6 +79,7 @@ type Cold =
   | "replaces"
   | "runsAgain"
   | "hasPassed"
+  | "hostname"
   | "volumes";
 type EveryFieldHasASide = Exclude<keyof Task, Hot | Cold> extends never ? true : never;
 true satisfies EveryFieldHasASide;

@@ -24,6 +24,7 @@ import {
   type Rules,
   writeHome,
 } from "./home.ts";
+import { chooseHostname, HOSTNAMES_LEVEL, isHostnameInUse } from "./hostnames.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { allowsSeveralWriters } from "./policy.ts";
 import { keeperOf } from "./records.ts";
@@ -41,6 +42,8 @@ export interface Claim extends Rules {
   /** The record that the decision is based on. */
   readonly before: VolumeHome | undefined;
   readonly after: VolumeHome;
+  /** The task's host name, which is the same in all of its claims. */
+  readonly hostname?: string;
 }
 
 export function needsOf(view: VolumeView, task: Task): readonly Need[] {
@@ -165,13 +168,19 @@ export function claimsOf(
   needs: readonly Need[],
   nodeId: NodeId,
 ): readonly Claim[] {
-  return needs.map(({ name, home, isReleased, ...rules }) => {
+  const claims = needs.map(({ name, home, isReleased, ...rules }) => {
     const stays = binds(home) && (isAt(home, nodeId, view.nodeOf) || isHeld(view, task, home));
     const isTiedHere = home && isTiedVolume(home) && isAt(home, nodeId, view.nodeOf);
     const after =
       home && (stays || isTiedHere || isReleased) ? home : homeAt(name, nodeId, view.nodeOf, home);
     return { before: view.homes.get(name), after, ...rules };
   });
+  const hostname = chooseHostname(
+    view,
+    task,
+    claims.map(({ after }) => after),
+  );
+  return hostname === undefined ? claims : claims.map((claim) => ({ ...claim, hostname }));
 }
 
 /** A task that fails over must not take the home away from another service. */
@@ -205,5 +214,7 @@ export function commitClaims(tx: WriteTx, task: Task, claims: readonly Claim[]):
   const volumes = homes.map(({ claim, next }) =>
     checkOf(claim.after.id, isHere(next) ? next : undefined, claim),
   );
-  return { ...task, volumes };
+  const placed = { ...task, volumes };
+  const hostname = tx.level >= HOSTNAMES_LEVEL && claims[0]?.hostname;
+  return hostname && !isHostnameInUse(tx, placed, hostname) ? { ...placed, hostname } : placed;
 }

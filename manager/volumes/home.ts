@@ -156,5 +156,8 @@ export function writeHome(
   if (after === before) return;
   if (after === undefined) tx.remove("volumeHome", (before as VolumeHome).id);
   else if (before === undefined) tx.create("volumeHome", after);
-  else tx.update("volumeHome", { ...after, meta: before.meta });
+  else {
+    const { meta, hostnames } = before;
+    tx.update("volumeHome", { ...(hostnames && { hostnames }), ...after, meta });
+  }
 }

@@ -1124,6 +1124,8 @@ export namespace skep {
 
             volumes: skep.v1.KeptVolume.$Properties[];
 
+            hostname: string;
+
             static encode(message: skep.v1.MigrationPlace.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MigrationPlace & skep.v1.MigrationPlace.$Shape;
@@ -1138,6 +1140,8 @@ export namespace skep {
                 nodeId?: (string|null);
 
                 volumes?: (skep.v1.KeptVolume.$Properties[]|null);
+
+                hostname?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -1784,6 +1788,8 @@ export namespace skep {
 
             hasPassed: boolean;
 
+            hostname: string;
+
             static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
@@ -1834,6 +1840,8 @@ export namespace skep {
                 runsAgain?: (boolean|null);
 
                 hasPassed?: (boolean|null);
+
+                hostname?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2044,6 +2052,8 @@ export namespace skep {
 
             staysBecause: string;
 
+            hostnames: skep.v1.KeptHostname.$Properties[];
+
             series: string;
 
             isRestored: boolean;
@@ -2081,6 +2091,8 @@ export namespace skep {
 
                 staysBecause?: (string|null);
 
+                hostnames?: (skep.v1.KeptHostname.$Properties[]|null);
+
                 series?: (string|null);
 
                 isRestored?: (boolean|null);
@@ -2091,6 +2103,46 @@ export namespace skep {
             }
 
             type $Shape = skep.v1.VolumeHome.$Properties;
+        }
+
+        interface IKeptHostname extends skep.v1.KeptHostname.$Properties {
+        }
+
+        class KeptHostname {
+
+            constructor(properties?: skep.v1.KeptHostname.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            service: string;
+
+            slot: number;
+
+            program: string;
+
+            hostname: string;
+
+            static encode(message: skep.v1.KeptHostname.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptHostname & skep.v1.KeptHostname.$Shape;
+        }
+
+        namespace KeptHostname {
+
+            interface $Properties {
+
+                service?: (string|null);
+
+                slot?: (number|null);
+
+                program?: (string|null);
+
+                hostname?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.KeptHostname.$Properties;
         }
 
         interface IVolumePlace extends skep.v1.VolumePlace.$Properties {

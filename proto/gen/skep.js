@@ -3438,6 +3438,8 @@ export const skep = $root.skep = (() => {
 
             MigrationPlace.prototype.volumes = $util.emptyArray;
 
+            MigrationPlace.prototype.hostname = "";
+
             MigrationPlace.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -3452,6 +3454,8 @@ export const skep = $root.skep = (() => {
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.KeptVolume.encode(message.volumes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.hostname);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3509,6 +3513,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.volumes && message.volumes.length))
                                 message.volumes = [];
                             message.volumes.push($root.skep.v1.KeptVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
                             continue;
                         }
                     }
@@ -5366,6 +5379,8 @@ export const skep = $root.skep = (() => {
 
             Task.prototype.hasPassed = false;
 
+            Task.prototype.hostname = "";
+
             Task.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -5417,6 +5432,8 @@ export const skep = $root.skep = (() => {
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.VolumeCheck.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 51, wireType 2 =*/410).string(message.hostname);
                 if (message.runsAgain != null && $Object.hasOwnProperty.call(message, "runsAgain") && message.runsAgain !== false)
                     writer.uint32(/* id 75, wireType 0 =*/600).bool(message.runsAgain);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5634,6 +5651,15 @@ export const skep = $root.skep = (() => {
                                 message.hasPassed = value;
                             else
                                 delete message.hasPassed;
+                            continue;
+                        }
+                    case 51: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
                             continue;
                         }
                     }
@@ -6182,6 +6208,7 @@ export const skep = $root.skep = (() => {
         v1.VolumeHome = (function() {
 
             const VolumeHome = function (properties) {
+                this.hostnames = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6209,6 +6236,8 @@ export const skep = $root.skep = (() => {
             VolumeHome.prototype.former = null;
 
             VolumeHome.prototype.staysBecause = "";
+
+            VolumeHome.prototype.hostnames = $util.emptyArray;
 
             VolumeHome.prototype.series = "";
 
@@ -6249,6 +6278,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 30, wireType 2 =*/242).string(message.series);
                 if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored") && message.isRestored !== false)
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.isRestored);
+                if (message.hostnames != null && message.hostnames.length)
+                    for (let i = 0; i < message.hostnames.length; ++i)
+                        $root.skep.v1.KeptHostname.encode(message.hostnames[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound") && message.isBound !== false)
                     writer.uint32(/* id 80, wireType 0 =*/640).bool(message.isBound);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -6377,6 +6409,14 @@ export const skep = $root.skep = (() => {
                                 delete message.staysBecause;
                             continue;
                         }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.hostnames && message.hostnames.length))
+                                message.hostnames = [];
+                            message.hostnames.push($root.skep.v1.KeptHostname.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     case 30: {
                             if (wireType !== 2)
                                 break;
@@ -6422,6 +6462,127 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeHome;
+        })();
+
+        v1.KeptHostname = (function() {
+
+            const KeptHostname = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeptHostname.prototype.service = "";
+
+            KeptHostname.prototype.slot = 0;
+
+            KeptHostname.prototype.program = "";
+
+            KeptHostname.prototype.hostname = "";
+
+            KeptHostname.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.service);
+                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && message.slot !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.slot);
+                if (message.program != null && $Object.hasOwnProperty.call(message, "program") && message.program !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.program);
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.hostname);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeptHostname.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeptHostname();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.service = value;
+                            else
+                                delete message.service;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.program = value;
+                            else
+                                delete message.program;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeptHostname;
         })();
 
         v1.VolumePlace = (function() {

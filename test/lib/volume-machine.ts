@@ -143,12 +143,15 @@ export class VolumeMachine implements Runtime {
 
   async *logs(): AsyncIterable<never> {}
 
+  containerIdOf = (taskId: TaskId): string => taskId;
+
   #observe(taskId: TaskId): Observed | undefined {
     const container = this.containers.get(taskId);
     if (container === undefined) return undefined;
     const { state, exitCode } = container;
     const times = { startedMs: null, finishedMs: null };
     const rest = { pid: 1, health: "none", oomKilled: false, error: "", ports: [] } as const;
-    return { taskId, containerId: taskId, state, exitCode, ...times, ...rest };
+    const containerId = this.containerIdOf(taskId);
+    return { taskId, containerId, state, exitCode, ...times, ...rest };
   }
 }

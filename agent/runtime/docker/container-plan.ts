@@ -83,6 +83,7 @@ export function containerPlan(runnable: RunnableTask, context: ContainerContext)
     connect: networks.slice(created.length),
     body: {
       ...body,
+      ...(task.hostname && { Hostname: task.hostname }),
       ...ofLabels.body,
       Image: context.image ?? spec.Image,
       Env: withOnlyTheseGpus(context.cdiDevices ?? [], [

@@ -5,10 +5,12 @@ import {
   MIGRATION_STAGES,
   MIGRATION_WAYS,
   type Migration,
+  type MigrationPlace,
   type MigrationStage,
   type Service,
 } from "../../../shared/domain/objects.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
+import { shortContainerId } from "../../../shared/domain/tasks/task-name.ts";
 import type { FoundHome } from "../../../shared/features/migration/api.ts";
 import {
   boolean,
@@ -17,6 +19,7 @@ import {
   list,
   object,
   refuse,
+  show,
   string,
   type TypeOf,
   uint32,
@@ -26,6 +29,7 @@ import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { find } from "../../control/find.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { HOSTNAMES_LEVEL } from "../../volumes/hostnames.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { parseWord } from "./hold-service.ts";
 import { adoptVolumes, checkVolumesRest } from "./volumes.ts";
@@ -33,6 +37,7 @@ import { adoptVolumes, checkVolumesRest } from "./volumes.ts";
 const PLACE = object({
   slot: uint32,
   nodeId: string,
+  hostname: string,
   volumes: list(object({ target: string, name: string })),
 });
 const MIGRATION = object({
@@ -73,7 +78,7 @@ export function changeStages(document: unknown): ClusterAct {
       if (Version !== undefined && Version !== stored.meta.versionIndex) {
         refuse("", "update out of sequence", "FAILED_PRECONDITION", { kind: "out-of-sequence" });
       }
-      const service = changed(stored, asked);
+      const service = changed(tx, stored, asked);
       // From this entry on, no move of the service's volumes begins.
       const isOnItsWay = asked?.heading === "skep" || asked?.heading === "swarm";
       if (isOnItsWay && stored.migration?.heading !== asked.heading) {
@@ -104,7 +109,23 @@ function homesOf(given: TypeOf<typeof HOMES> = []): readonly FoundHome[] {
   return given.map(({ Name = "", NodeID = "" }) => ({ Name, NodeID }));
 }
 
-function changed(service: Service, asked: TypeOf<typeof MIGRATION> | undefined): Service {
+function parsePlace(tx: ReadTx, place: TypeOf<typeof PLACE>): MigrationPlace {
+  const { slot = 0, nodeId = "", volumes = [], hostname } = place;
+  if (hostname && shortContainerId(hostname) !== hostname)
+    refuse("hostname", `${show(hostname)}: expected the first 12 digits of a container's id`);
+  return {
+    slot,
+    nodeId: nodeId as NodeId,
+    volumes: volumes.map(({ target = "", name = "" }) => ({ target, name })),
+    ...(hostname && tx.level >= HOSTNAMES_LEVEL && { hostname }),
+  };
+}
+
+function changed(
+  tx: ReadTx,
+  service: Service,
+  asked: TypeOf<typeof MIGRATION> | undefined,
+): Service {
   const { migration, ...ordinary } = service;
   const deny = (why: string): never =>
     refuse("", `service ${service.spec.Name} ${why}`, "FAILED_PRECONDITION");
@@ -121,11 +142,7 @@ function changed(service: Service, asked: TypeOf<typeof MIGRATION> | undefined):
     swarmId: migration.swarmId,
     swarmDigest: migration.swarmDigest,
     stage,
-    places: places.map(({ slot = 0, nodeId = "", volumes = [] }) => ({
-      slot,
-      nodeId: nodeId as NodeId,
-      volumes: volumes.map(({ target = "", name = "" }) => ({ target, name })),
-    })),
+    places: places.map((place) => parsePlace(tx, place)),
     ...(heading && { heading }),
     ...(way && { way }),
     ...(skepDigest && { skepDigest }),

@@ -107,12 +107,14 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
     const { name, snapshot, copy } = volume;
     const before = tx.get("volumeHome", name);
     const identity = done(index, "target")?.identity ?? "";
+    const { hostnames } = tx.get("volumeHome", snapshot?.fromVolume ?? name) ?? {};
     // The new home has no former one, because the old copy must never become the home by itself.
     const after: VolumeHome = {
       ...homeAt(name, move.targetId, view.nodeOf, undefined),
       used: true,
       identity,
       ...(before?.series !== undefined && { series: before.series }),
+      ...(hostnames && { hostnames }),
     };
     const records = recordsOf(tx);
     const isTaken = (one: VolumeCopy): boolean =>

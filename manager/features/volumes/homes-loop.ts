@@ -13,6 +13,7 @@ import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { needsOf } from "../../volumes/claim.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, checkOf, isAt, newWarning, writeHome } from "../../volumes/home.ts";
+import { HOSTNAMES_LEVEL, withHostnames } from "../../volumes/hostnames.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 
 interface Outdated {
@@ -25,6 +26,7 @@ interface Outdated {
 export function startHomes(options: DutyOptions, signal: AbortSignal): void {
   const { store, clock, logger } = options;
   let view = new VolumeView();
+  let keepsHostnames = false;
   runDuty(options, signal, {
     load: (tx) => {
       view = VolumeView.of(tx);
@@ -34,9 +36,15 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
       const { table, before, after } = change;
       const warning = table === "volumeHome" && after && newWarning(before, after);
       if (warning) logger.warn({ volume: after.id }, warning);
-      return view.touched.size > 0;
+      return view.touched.size > 0 || table === "cluster";
     },
-    plan: () => takeOutdated(view),
+    plan: (tx) => {
+      if (!keepsHostnames && tx.level >= HOSTNAMES_LEVEL) {
+        keepsHostnames = true;
+        for (const name of view.names()) view.touched.add(name);
+      }
+      return takeOutdated(view, keepsHostnames);
+    },
     execute: async (outdated) => {
       if (outdated.length === 0) return null;
       try {
@@ -51,7 +59,7 @@ export function startHomes(options: DutyOptions, signal: AbortSignal): void {
   });
 }
 
-function takeOutdated(view: VolumeView): readonly Outdated[] {
+function takeOutdated(view: VolumeView, keepsHostnames: boolean): readonly Outdated[] {
   const outdated: Outdated[] = [];
   for (const name of view.touched) {
     if (outdated.length === CHANGES_A_WRITE) break;
@@ -59,7 +67,8 @@ function takeOutdated(view: VolumeView): readonly Outdated[] {
     const before = view.homes.get(name);
     // Many replicas may share a name, and each of their changes marks it.
     if (before === undefined && view.usersOf(name).length === 0) continue;
-    const after = currentHome(view, name);
+    const home = currentHome(view, name);
+    const after = home && keepsHostnames ? withHostnames(view, home) : home;
     const tasks = view.usesOf(name).flatMap(({ task }) => {
       const volumes = newChecks(view, task);
       return volumes === undefined ? [] : [{ task, volumes }];

@@ -3,11 +3,20 @@ import type { Feature } from "../feature-level.ts";
 
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
+  service: [
+    {"name":"the field MigrationPlace.hostname","level":8,"path":["migration","places","hostname"]},
+  ],
+  task: [
+    {"name":"the field Task.hostname","level":8,"path":["hostname"]},
+  ],
   cluster: [
     {"name":"the field Cluster.claims","level":8,"path":["claims"]},
   ],
   secret: [
     {"name":"the field Secret.isRotated","level":8,"path":["isRotated"]},
+  ],
+  volumeHome: [
+    {"name":"the field VolumeHome.hostnames","level":8,"path":["hostnames"]},
   ],
   mountRecord: [
     {"name":"the field MountRecord.writers","level":8,"path":["writers"]},

@@ -248,6 +248,8 @@ export interface Task {
   readonly runsAgain?: boolean;
   /** its traffic check has passed at least once */
   readonly hasPassed?: boolean;
+  /** its container's, if its data keep one: see KeptHostname */
+  readonly hostname?: string;
 }
 
 export function encodeTask(value: Task): skep.v1.Task.$Properties {
@@ -274,6 +276,7 @@ export function encodeTask(value: Task): skep.v1.Task.$Properties {
   if (value.volumes !== undefined) wire.volumes = value.volumes.map(encodeVolumeCheck);
   if (value.runsAgain !== undefined) wire.runsAgain = value.runsAgain;
   if (value.hasPassed !== undefined) wire.hasPassed = value.hasPassed;
+  if (value.hostname !== undefined) wire.hostname = value.hostname;
   return wire;
 }
 
@@ -300,6 +303,7 @@ export function decodeTask(wire: skep.v1.Task.$Properties): Task {
   if (wire.volumes?.length) value.volumes = decodeList(wire.volumes, decodeVolumeCheck);
   if (wire.runsAgain) value.runsAgain = wire.runsAgain;
   if (wire.hasPassed) value.hasPassed = wire.hasPassed;
+  if (wire.hostname) value.hostname = wire.hostname;
   return value;
 }
 
@@ -327,6 +331,7 @@ export function copyTask(value: Task): Draft<Task> {
   if (value.volumes !== undefined) copy.volumes = value.volumes;
   if (value.runsAgain !== undefined) copy.runsAgain = value.runsAgain;
   if (value.hasPassed !== undefined) copy.hasPassed = value.hasPassed;
+  if (value.hostname !== undefined) copy.hostname = value.hostname;
   return copy;
 }
 
@@ -641,6 +646,8 @@ export interface VolumeHome {
   readonly former?: VolumePlace;
   /** why skep.volume=follow can't move the volume away */
   readonly staysBecause?: string;
+  /** they outlast each change of the home */
+  readonly hostnames?: readonly KeptHostname[];
   /** marks these data's backups; a move or a restore keeps it */
   readonly series?: string;
   /** comes from a backup of the cluster, and may be outdated */
@@ -663,6 +670,7 @@ export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Propert
   if (value.warning !== undefined) wire.warning = value.warning;
   if (value.former !== undefined) wire.former = encodeVolumePlace(value.former);
   if (value.staysBecause !== undefined) wire.staysBecause = value.staysBecause;
+  if (value.hostnames !== undefined) wire.hostnames = value.hostnames.map(encodeKeptHostname);
   if (value.series !== undefined) wire.series = value.series;
   if (value.isRestored !== undefined) wire.isRestored = value.isRestored;
   if (value.isBound !== undefined) wire.isBound = value.isBound;
@@ -683,6 +691,7 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
   if (wire.warning) value.warning = wire.warning;
   if (wire.former) value.former = decodeVolumePlace(wire.former);
   if (wire.staysBecause) value.staysBecause = wire.staysBecause;
+  if (wire.hostnames?.length) value.hostnames = decodeList(wire.hostnames, decodeKeptHostname);
   if (wire.series) value.series = wire.series;
   if (wire.isRestored) value.isRestored = wire.isRestored;
   if (wire.isBound) value.isBound = wire.isBound;
@@ -2919,6 +2928,36 @@ export function decodeVolumePlace(wire: skep.v1.VolumePlace.$Properties): Volume
   return value;
 }
 
+/** The host name under which a replica writes a volume. See manager/volumes/hostnames.ts. */
+export interface KeptHostname {
+  /** the service's name */
+  readonly service: string;
+  readonly slot: number;
+  /** the repository of its image */
+  readonly program: string;
+  readonly hostname: string;
+}
+
+export function encodeKeptHostname(value: KeptHostname): skep.v1.KeptHostname.$Properties {
+  const wire: skep.v1.KeptHostname.$Properties = {
+    service: value.service,
+    slot: value.slot,
+    program: value.program,
+    hostname: value.hostname,
+  };
+  return wire;
+}
+
+export function decodeKeptHostname(wire: skep.v1.KeptHostname.$Properties): KeptHostname {
+  const value: Draft<KeptHostname> = {
+    service: wire.service ?? "",
+    slot: wire.slot ?? 0,
+    program: wire.program ?? "",
+    hostname: wire.hostname ?? "",
+  };
+  return value;
+}
+
 export interface StackService {
   readonly spec: ServiceSpec;
   /** see Service.registry_auth */
@@ -4043,6 +4082,8 @@ export interface MigrationPlace {
   readonly slot: number;
   readonly nodeId: NodeId;
   readonly volumes: readonly KeptVolume[];
+  /** of the Swarm's container */
+  readonly hostname?: string;
 }
 
 export function encodeMigrationPlace(value: MigrationPlace): skep.v1.MigrationPlace.$Properties {
@@ -4051,6 +4092,7 @@ export function encodeMigrationPlace(value: MigrationPlace): skep.v1.MigrationPl
     nodeId: value.nodeId,
   };
   if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodeKeptVolume);
+  if (value.hostname !== undefined) wire.hostname = value.hostname;
   return wire;
 }
 
@@ -4060,6 +4102,7 @@ export function decodeMigrationPlace(wire: skep.v1.MigrationPlace.$Properties): 
     nodeId: (wire.nodeId ?? "") as NodeId,
     volumes: decodeList(wire.volumes, decodeKeptVolume),
   };
+  if (wire.hostname) value.hostname = wire.hostname;
   return value;
 }
 

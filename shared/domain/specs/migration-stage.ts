@@ -1,7 +1,7 @@
 /** Says what the stage of a service's migration from a Docker Swarm means for the core. */
 
 import type { NodeId } from "../../util/ids.ts";
-import type { Service } from "../objects.ts";
+import type { MigrationPlace, Service } from "../objects.ts";
 
 type Migrating = Pick<Service, "migration">;
 
@@ -20,7 +20,14 @@ export function leavesPortsToSwarm({ migration }: Migrating): boolean {
 }
 
 /** While a service is on its way, each slot keeps to the node that has its data. */
-export function pinnedNodeOf({ migration }: Migrating, slot: number): NodeId | undefined {
+export function pinnedNodeOf(service: Migrating, slot: number): NodeId | undefined {
+  return migratedPlaceOf(service, slot)?.nodeId;
+}
+
+export function migratedPlaceOf(
+  { migration }: Migrating,
+  slot: number,
+): MigrationPlace | undefined {
   if (migration?.heading === undefined || migration.heading === "out") return undefined;
-  return migration.places.find((place) => place.slot === slot)?.nodeId;
+  return migration.places.find((place) => place.slot === slot);
 }

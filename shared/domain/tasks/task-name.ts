@@ -6,6 +6,11 @@ export function slotName(task: Pick<Task, "serviceName" | "slot" | "nodeId">): s
   return `${task.serviceName}.${task.slot === 0 ? task.nodeId : task.slot}`;
 }
 
+/** An engine makes this the container's host name, unless it is given one. */
+export function shortContainerId(containerId = ""): string | undefined {
+  return /^[0-9a-f]{12}/.exec(containerId)?.[0];
+}
+
 /** SERVICE.SLOT.TASK, as in Swarm; the id alone without a service. */
 export function taskName(task: Pick<Task, "id" | "serviceName" | "slot" | "nodeId">): string {
   return task.serviceName === "" ? task.id : `${slotName(task)}.${task.id}`;

@@ -3,6 +3,7 @@
 import type { ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { shortContainerId } from "../../../../shared/domain/tasks/task-name.ts";
 import { PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
@@ -31,7 +32,8 @@ export function survey(facts: Facts, side: Side): readonly MigrationPlace[] {
     const node = nodeOf(facts, NodeID);
     const container = node?.containers.find(({ Id }) => Id === Status.ContainerStatus?.ContainerID);
     if (node === undefined || container === undefined || !mayWrite(container)) return [];
-    return [{ slot: Slot, nodeId: node.id as NodeId, volumes: anonymousOf(container, side.spec) }];
+    const [volumes, hostname] = [anonymousOf(container, side.spec), shortContainerId(container.Id)];
+    return [{ slot: Slot, nodeId: node.id as NodeId, volumes, ...(hostname && { hostname }) }];
   };
   return sorted(wantedTasks(side).flatMap(placeOf));
 }
