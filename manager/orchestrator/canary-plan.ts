@@ -10,6 +10,7 @@ import { servedTo } from "./hold.ts";
 import { CANARY_WAIT_LABEL } from "./labels.ts";
 import { endedByItself, updateRulesOf } from "./policy.ts";
 import { hasArrived } from "./turns.ts";
+import { hasNode } from "./unplaced.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
 
 /** Scaling and placement give tasks of either version, so the version alone does not tell. */
@@ -59,9 +60,12 @@ export function chooseCanary(
       .get(key)
       ?.tasks.some((task) => isWanted(task) && task.specVersion > previous) === true;
   const others = stale.filter((key) => !begun.has(key));
+  const missing = canarySize(service.spec, plan.view.occupied) - begun.size;
+  // A canary without a node holds up the whole update. That is right only to spare the last task.
+  if (others.filter((key) => hasNode(plan, key)).length > missing)
+    others.sort((a, b) => Number(hasNode(plan, b)) - Number(hasNode(plan, a)));
   // An earlier canary's slots first, so that the others keep what ran before.
   others.sort((a, b) => Number(hadCanary(b)) - Number(hadCanary(a)));
-  const missing = canarySize(service.spec, plan.view.occupied) - begun.size;
   return [...stale.filter((key) => begun.has(key)), ...others.slice(0, Math.max(0, missing))];
 }
 

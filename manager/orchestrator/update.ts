@@ -36,6 +36,7 @@ import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
 import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { awaitedBy, hasArrived, rankOf, takeTurn, waitsForTurnOf } from "./turns.ts";
+import { countUnplaced, hasNode, servesAlone } from "./unplaced.ts";
 import { lastArrivalOf, newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
@@ -70,6 +71,8 @@ export function planUpdate(
   // Only when a run starts or ends, because there may be very many.
   const staleKeys = (): readonly string[] => {
     const stale = [...view.stale].filter(mayUpdate).sort(byKey);
+    // The new spec may give these a node, and they have nothing to lose.
+    stale.sort((a, b) => Number(hasNode(plan, a)) - Number(hasNode(plan, b)));
     if (view.serve) stale.sort((a, b) => rankOf(plan, a) - rankOf(plan, b));
     return isHeldBack(service) ? chooseCanary(plan, service, stale) : stale;
   };
@@ -356,8 +359,8 @@ function startSlots(
   staleKeys: () => readonly string[],
   mayUpdate: (key: string) => boolean,
 ): void {
-  const { run } = input;
-  const { view } = input.plan;
+  const { plan, service, run } = input;
+  const { view } = plan;
   if (run.queue.length === 0 && view.stale.size > 0) {
     run.queue = staleKeys().filter((key) => !run.inFlight.has(key) && !run.refused.has(key));
     run.queue.reverse();
@@ -367,16 +370,20 @@ function startSlots(
   const later: string[] = [];
   const takesTurns = view.serve === "one";
   // Another task may serve by now.
-  if (takesTurns) run.queue.sort((a, b) => rankOf(input.plan, b) - rankOf(input.plan, a));
+  if (takesTurns) run.queue.sort((a, b) => rankOf(plan, b) - rankOf(plan, a));
+  const workers = limit + (run.queue.length > 0 ? countUnplaced(plan, run) : 0);
   while (
-    (takesTurns ? isNextInTurn(input, limit) : run.inFlight.size < limit) &&
+    (takesTurns ? isNextInTurn(input, limit) : run.inFlight.size < workers) &&
     started < MAX_STARTS
   ) {
     const key = run.queue.pop();
     if (key === undefined) break;
     // Its node was paused since the slot was queued.
     if (!mayUpdate(key)) continue;
-    if (input.plan.changed.has(key) || awaitsMove(input, key)) {
+    // A replica lacks a node, so even a start-first task would need the place of its old one.
+    const isLast =
+      !takesTurns && run.inFlight.size >= limit && servesAlone(plan, service, run, key);
+    if (isLast || plan.changed.has(key) || awaitsMove(input, key)) {
       later.push(key);
       continue;
     }
