@@ -168,7 +168,7 @@ describe("restarts", () => {
     await model.run(6);
     await model.addNode("n2");
     await model.changeNode("n1", (n) => ({ spec: { ...n.spec, Availability: "drain" } }));
-    expect(model.wanted("s")).toEqual(["1:pending@1", "2:pending@1"]);
+    expect(model.wanted("s")).toEqual(["1:running@1", "1:pending@1", "2:running@1", "2:pending@1"]);
     await model.run(7, 10);
     expect(model.wanted("s")).toEqual(running(1, 1, 2));
   });

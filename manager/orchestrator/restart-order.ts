@@ -17,7 +17,7 @@ import type { Dependency, StartCondition } from "../../shared/domain/labels/star
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
-import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { isHandover } from "../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
@@ -49,6 +49,14 @@ export function heldForOrder({ context }: Plan, { spec }: Service): Instant | un
   return dependenciesOf(spec).length > 0 ? context.now : undefined;
 }
 
+/**
+ * A successor waits for no dependency, unless a drain has made it.
+ * @param oldNode of the task that it replaces
+ */
+export function startsInOrder({ replaces }: Task, oldNode: Node | undefined): boolean {
+  return replaces === undefined || oldNode?.spec.Availability === "drain";
+}
+
 /** For a held task that waits for no other task of its slot. */
 export function releaseInOrder(
   plan: Plan,
@@ -58,8 +66,10 @@ export function releaseInOrder(
   goal: Goal,
 ): void {
   const { status } = task;
+  const old = slot.tasks.find(({ id }) => id === task.replaces);
+  const isInOrder = startsInOrder(task, old && plan.context.nodes.get(old.nodeId));
   // Managers that were restored from a backup may hold a task that has started.
-  const all = task.replaces === undefined && !hasRun(task) ? dependenciesOf(service.spec) : [];
+  const all = isInOrder && !hasRun(task) ? dependenciesOf(service.spec) : [];
   if (all.length > 0 && status.state !== "ready") return;
   const { now } = plan.context;
   const followsCrash = all.length > 0 && lastEndOf(slot, plan.context)?.cause === "crash";

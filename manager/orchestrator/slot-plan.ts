@@ -5,8 +5,7 @@
 
 import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
-import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
-import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
@@ -39,6 +38,7 @@ import { heldForOrder, maybeExcuse, releaseInOrder } from "./restart-order.ts";
 import type { Slot } from "./service-view.ts";
 import { endStandIns, hasDoneTheWork, lastKeptUntil } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
+import { outlastsDrain, planEviction } from "./slot-evict.ts";
 import { planGap } from "./slot-gap.ts";
 import { planMove } from "./slot-move.ts";
 import { needsRescue, planRescue, runsOnFailingDisk } from "./slot-rescue.ts";
@@ -54,7 +54,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
   if (planResume(plan, service, slot, goal) || planMove(plan, service, slot)) return;
   const { nodes } = plan.context;
   // The next plan sees what is left.
-  if (planSurplus(plan, service, slot, goal)) return;
+  if (planSurplus(plan, service, slot, goal) || planEviction(plan, service, slot)) return;
   for (const task of slot.tasks) {
     if (!isWanted(task) || (goal === "complete" && task.status.state === "complete")) continue;
     const node = nodes.get(task.nodeId);
@@ -78,11 +78,6 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
       planRescue(plan, service, slot, task);
     } else planStart(plan, service, slot, task, goal);
   }
-}
-
-/** True if a move of its volumes stops the task later, or the reboot of its node does. */
-function outlastsDrain({ context }: Plan, service: Service, { spec }: Node): boolean {
-  return rebootOf(spec)?.keeps.includes(service.id) ?? context.leavesByMove?.(service) === true;
 }
 
 /** For a task that has not ended, and whose node may keep it. */

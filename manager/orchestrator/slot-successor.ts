@@ -69,10 +69,12 @@ export function planTakeover(plan: Plan, service: Service, next: Task, old: Task
     plan.act(desire(next, "remove"));
     return;
   }
+  if (isPreparedFor(plan, next, old) && takeTurn(plan, [old])) plan.act(desire(old, "shutdown"));
+}
+
+export function isPreparedFor(plan: Plan, next: Task, old: Task): boolean {
   const isPrepared = next.status.state === "ready" && sickObstacle(plan, next, old) === undefined;
-  if (isPrepared && nodes.get(next.nodeId)?.status.state === "ready" && takeTurn(plan, [old])) {
-    plan.act(desire(old, "shutdown"));
-  }
+  return isPrepared && plan.context.nodes.get(next.nodeId)?.status.state === "ready";
 }
 
 /** True if the task must wait for the end of its predecessor, however long that takes. */

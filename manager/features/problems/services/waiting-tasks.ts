@@ -28,6 +28,7 @@ import type { NodeId } from "../../../../shared/util/ids.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { subjectOfNode } from "../../../checks/finding.ts";
 import { gistOf, reasonText, sentence } from "../../../checks/wording.ts";
+import { startsInOrder } from "../../../orchestrator/restart-order.ts";
 import { describeHolders } from "../../../scheduler/room-holders.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../../volumes/advice.ts";
 import { dataChoice } from "../../../volumes/alternatives.ts";
@@ -128,7 +129,9 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   // An agent's restart is not the cause of a wait that is a problem already.
   const isOpen = (): boolean => scene.hasLasted(kind, scene.service.id, Number.POSITIVE_INFINITY);
   // A replacement with dependencies is held for as long as it has no node.
-  const isInOrder = task.replaces === undefined && dependenciesOf(scene.service.spec).length > 0;
+  const old = task.replaces && scene.tx.get("task", task.replaces);
+  const oldNode = old ? scene.tx.get("node", old.nodeId) : undefined;
+  const isInOrder = startsInOrder(task, oldNode) && dependenciesOf(scene.service.spec).length > 0;
   const mayPass =
     (task.desiredState === "ready" && !isInOrder && lacksRoom(reason)) ||
     awaitsStop(scene, task) ||
@@ -329,7 +332,7 @@ function nextForVolume(
   if (isPending) return { text, command };
   if (gone === undefined && orphans.length === 0) {
     return {
-      text: "Let the volume's node take the task again, or move or restore the volume.",
+      text: "Let the volume's node take the task again, or move the volume.",
       command,
     };
   }
