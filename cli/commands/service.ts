@@ -264,5 +264,5 @@ async function update(
     query,
   );
   context.write(`${Spec.Name}\n`);
-  await settle(context, before, options, change === undefined);
+  await settle(context, before, options, change === undefined ? "rollback" : "edit");
 }

@@ -176,10 +176,15 @@ async function follow(
         outcome === "waiting" || outcome === "settling" ? outcome : "over";
       return { state, awaited: awaitedOf(progress), now, began, snapshot, progress };
     },
-    meanwhile: async ({ progress, snapshot, notices, now }) => {
+    meanwhile: async ({ progress, snapshot, problems, notices, now }) => {
+      // The service's own line tells of these crashes.
+      const crashes = [...watch.crashes.values()].flat();
+      const told = problems
+        .filter(({ evidence }) => crashes.some(({ task }) => task.ID === evidence.task))
+        .map(({ id }) => id);
       display.show(
         addresses.withServing(progress.services, snapshot),
-        notices.map(({ text }) => text),
+        notices.filter(({ id }) => !told.includes(id)).map(({ text }) => text),
       );
       hasWaited =
         !addresses.isTrying &&
@@ -215,7 +220,7 @@ async function failure(
   problems: readonly Problem[],
 ): Promise<CliError> {
   const { stack, progress, result } = ending;
-  const isReplaced = progress.services.some(({ replacedBy }) => replacedBy !== undefined);
+  const isReplaced = progress.services.some(({ replacedBy }) => replacedBy === "command");
   const last = isReplaced ? await readNewestVersion(context, stack) : undefined;
   const newest = last?.Version === result.Version ? undefined : last;
   const own = culpritsOf(progress).filter(({ replacedBy }) => replacedBy !== "command");

@@ -291,3 +291,47 @@ test("a timeout names the problem that was read last", async () => {
   );
   await expect(ended).rejects.toThrow(/^not converged within the time given.*Restore it/s);
 });
+
+/** The service is scaled to two replicas, whose tasks have the spec that serves. */
+function scaleBeside(reason: object, wait: object = {}) {
+  const UpdateStatus = { State: "paused", Message: "waits for migrate", SkepReason: reason };
+  const Spec = { Name: "web", Mode: { Replicated: { Replicas: 2 } } };
+  const tasks = [task("running"), task("running")];
+  const call = async (path: string, options) => {
+    if (path === "/tasks") return options.query.filters.includes("up-to-date") ? [] : tasks;
+    return path === "/nodes" ? [node] : service({ Spec, UpdateStatus });
+  };
+  const said: string[] = [];
+  let now = 0;
+  const context = {
+    api: () => ({ call }),
+    now: () => (now += 500),
+    note: (text) => said.push(text.trimEnd()),
+    signal: new AbortController().signal,
+  };
+  const before = { Spec: { ...Spec, Mode: { Replicated: { Replicas: 1 } } }, UpdateStatus };
+  const how = { timeoutMs: 60_000, isEdit: true, before, ...wait };
+  return waitUntilConverged(context, "s", how).then(() => said);
+}
+
+test.each(["awaits-services", "canary-waits"])(
+  "a scaling succeeds beside an update that is paused as %s, and says that it waits",
+  async (kind) => {
+    expect(await scaleBeside({ kind })).toEqual([
+      "overall progress: 2 out of 2 tasks",
+      "The update of web still waits: waits for migrate",
+    ]);
+  },
+);
+
+test.each([
+  ["resumes the update", { kind: "awaits-services" }, { isEdit: false }],
+  [
+    "changes the tasks",
+    { kind: "awaits-services" },
+    { before: { Spec: { TaskTemplate: { ForceUpdate: 1 } }, UpdateStatus: {} } },
+  ],
+  ["leads to a failed task", { kind: "task-failed", taskId: "t" }, {}],
+])("a command that %s fails with the pause", async (_, reason, wait) => {
+  await expect(scaleBeside(reason, wait)).rejects.toThrow("service update paused");
+});

@@ -1,6 +1,7 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
+import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
@@ -12,7 +13,14 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { withoutRoute } from "../connection/api-client.ts";
 import type { CliContext } from "../context/context.ts";
 import { adviceLines } from "./problem-text.ts";
-import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
+import {
+  countArrived,
+  isWanted,
+  type MarkedTask,
+  type Obstacle,
+  obstacleOf,
+  rolloutOf,
+} from "./rollout.ts";
 import { readTasks } from "./rollout-driver.ts";
 import { awaitServices, outlastProblems } from "./wait-driver.ts";
 
@@ -72,12 +80,43 @@ interface Wait {
   readonly before?: Partial<ApiService>;
   /** The command has asked for a rollback, or goes on with one. */
   readonly goesBack: boolean;
+  /** The command has sent a spec, and has not asked for a step of the update. */
+  readonly isEdit?: boolean;
 }
 
 /** True if a rollback that the command did not ask for has begun since. */
 function isUndone({ UpdateStatus: status }: ApiService, { before, goesBack }: Wait): boolean {
   const isBack = status?.State?.startsWith("rollback_") === true;
   return isBack && !goesBack && status.StartedAt !== before?.UpdateStatus?.StartedAt;
+}
+
+/**
+ * True if the command replaces no task, and an earlier update waits for other services or for a
+ * person. The command then owes only the count of replicas. An update that has failed is different,
+ * because any change resumes it.
+ */
+function isBesideUpdate(service: ApiService, tasks: readonly MarkedTask[], wait: Wait): boolean {
+  const { state = "", reason } = serviceFacts(service, tasks).update ?? {};
+  const waits = state === "paused" || reason?.kind === "awaits-services";
+  const isCreating = tasks.some(isWanted) || service.Spec.Mode?.Replicated?.Replicas === 0;
+  const { Spec, UpdateStatus } = wait.before ?? {};
+  return (
+    wait.isEdit === true &&
+    waits &&
+    isCreating &&
+    !isUpdateFailure(reason) &&
+    UpdateStatus !== undefined &&
+    isSameSpec({ ...Spec, Mode: {}, Labels: {} }, { ...service.Spec, Mode: {}, Labels: {} })
+  );
+}
+
+function countOnly(
+  { UpdateStatus: _, ...service }: ApiService,
+  tasks: readonly MarkedTask[],
+  nodes: readonly ApiNode[],
+): ConvergeProgress {
+  const counted = tasks.map((task) => ({ ...task, isUpToDate: true }));
+  return progressOf(service, counted, nodes);
 }
 
 /** New data of a secret or a config drop a rollback's status, maybe before a poll has seen it. */
@@ -161,7 +200,7 @@ export async function waitUntilConverged(
   }
 }
 
-/** Returns the service once it has converged. Undefined for a job that does not run now. */
+/** Returns the service once it has converged. Undefined if nothing is left to verify. */
 async function follow(
   context: CliContext,
   id: string,
@@ -176,7 +215,9 @@ async function follow(
   const look = async () => {
     const service = await api.call(`/services/${id}`);
     const tasks = await readTasks(context, [id]);
-    const progress = progressOf(service, tasks, await api.call("/nodes"));
+    const nodes = await api.call("/nodes");
+    const isAside = isBesideUpdate(service, tasks, wait);
+    const progress = isAside ? countOnly(service, tasks, nodes) : progressOf(service, tasks, nodes);
     const { running, desired, reason, done, obstacle } = progress;
     const { Name = "" } = service.Spec;
     if (progress.failed !== "") {
@@ -200,6 +241,10 @@ async function follow(
     stableSince = done ? (stableSince ?? now) : undefined;
     const state = stableSince !== undefined && now - stableSince >= STABLE_MS ? "over" : "waiting";
     const awaited = [{ id: service.ID, hasArrived: done, obstacle }];
+    if (isAside && state === "over") {
+      line.say(plainLine(`The update of ${Name} still waits: ${service.UpdateStatus?.Message}`));
+      return { state, awaited, now, service: undefined, why } as const;
+    }
     return { state, awaited, now, service, why } as const;
   };
   const { state, service, why, blocker, problems } = await awaitServices(context, {

@@ -54,3 +54,23 @@ test.each([
   const line = lineAfter((second) => [service("web", both(second), spec)], action);
   expect(line).toEqual(expected && expect.stringContaining(expected));
 });
+
+test.each([
+  ["app:1", ". Put what changes often into its last layers."],
+  ["app:2", ", which its node had to fetch first."],
+  [undefined, ", which its node had to fetch first."],
+])("a pull after the image %s gets advice only if the deploy has changed it", (Image, more) => {
+  const pulling = task("t", "preparing");
+  pulling.Status.SkepReason = { kind: "pulling" };
+  pulling.Status.Err = "pulls its image";
+  const before = Image && { PreviousSpec: container({ Image }) };
+  const line = lineAfter((second) => [
+    service(
+      "web",
+      [second <= 20 ? pulling : task("t", "running")],
+      container({ Image: "app:2" }),
+      before,
+    ),
+  ]);
+  expect(line).toBe(`This deploy spent 20 s on the image of shop_web${more}`);
+});

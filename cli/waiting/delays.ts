@@ -80,8 +80,15 @@ function explain(
   { Spec, PreviousSpec, tasks }: StackService,
 ): { readonly ms: number; readonly text: string } | undefined {
   const { Name } = Spec;
-  if (cause === "pull")
-    return { ms, text: `on the image of ${Name}. Put what changes often into its last layers.` };
+  if (cause === "pull") {
+    const [was, is] = [PreviousSpec, Spec].map((one) => one?.TaskTemplate?.ContainerSpec?.Image);
+    // The order of layers helps only a node that has an earlier version of the image.
+    const isRebuilt = was !== undefined && was !== is;
+    const more = isRebuilt
+      ? ". Put what changes often into its last layers."
+      : ", which its node had to fetch first.";
+    return { ms, text: `on the image of ${Name}${more}` };
+  }
   if (cause === "check") {
     const fix = "With start_period and start_interval, Docker 25 or later checks sooner.";
     return { ms, text: `waiting for the health check of ${Name}. ${fix}` };

@@ -10,6 +10,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Finding } from "../../shared/util/error-reason.ts";
 import { messageOf } from "../../shared/util/errors.ts";
+import { LINES_FOR_EXCERPT } from "../../shared/util/log-excerpt.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { taskFacts } from "../api/api-verdict.ts";
 import { stackFilter, stackPath } from "../api/stack-api.ts";
@@ -17,7 +18,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
 import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
-import { type Evidence, LOG_LINES } from "./report.ts";
+import type { Evidence } from "./report.ts";
 import { readTasks } from "./rollout-driver.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -154,7 +155,7 @@ async function readObstacles(context: CliContext, service: string): Promise<read
 }
 
 async function readLog(context: CliContext, { ID }: ApiTask, signal: AbortSignal): Promise<string> {
-  const query = { stdout: true, stderr: true, tail: String(LOG_LINES) };
+  const query = { stdout: true, stderr: true, tail: String(LINES_FOR_EXCERPT) };
   const stream = await context.api().stream(`/tasks/${ID}/logs`, { query, signal });
   const parts: Buffer[] = [];
   for await (const { data } of framesOf(stream, isMultiplexed(stream))) parts.push(data);

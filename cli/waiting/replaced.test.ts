@@ -34,11 +34,19 @@ test.for([
   ["new data in the stack's secret", true, {}, { own: "c" }],
   ["a scaling by hand", true, {}, { Replicas: 2 }],
   ["the same content", false, {}, {}],
+  ["a label's new value", true, { Labels: { a: "1" } }, { Labels: { a: "2" } }],
+  ["the removal of a label", true, { Labels: { a: "1" } }, {}],
+  ["a further label", false, {}, { Labels: { constructor: "1" } }],
   ["a restart", false, {}, { ForceUpdate: 1 }],
   ["new data in a secret from outside", false, {}, { foreign: "c" }],
   ["a scaling by load", false, SCALED, { ...SCALED, Replicas: 4 }],
 ])("%s replaces a version: %s", ([, expected, own, present]) => {
   expect(isReplaced({ Changes, Specs: { web: spec(own) } }, CHANGE, spec(present))).toBe(expected);
+});
+
+test("a label that the command has removed replaces its version by coming back", () => {
+  const before = spec({ Labels: { a: "1" } });
+  expect(isReplaced({ Changes, Specs: { web: spec({}) } }, CHANGE, before, before)).toBe(true);
 });
 
 const web = (fields, more = {}) =>
@@ -98,12 +106,24 @@ test("a wait looks again after it has waited for the cluster's problems", async 
   await expect(wait(present)).rejects.toMatchObject(REPLACED);
 });
 
-test("an automatic rollback keeps its cause, and names its version", async () => {
-  const UpdateStatus = { State: "rollback_completed", Message: "a task failed" };
-  await expect(wait(() => [web({ Image: "app:1" }, { UpdateStatus })])).rejects.toThrow(
-    /its update was rolled back: a task failed\n\nIt was replaced by version 3/,
-  );
-});
+test.for([
+  [true, "runs the new version"],
+  [false, "was not taken back, and keeps the new version"],
+])(
+  "an automatic rollback is called Skep's, and the other service is named",
+  async ([isUpToDate, says]) => {
+    const UpdateStatus = { State: "rollback_completed", Message: "a task failed" };
+    const api = service("api", [task("a", "running", { ServiceID: "api" })]);
+    const others = [{ Kind: "service", ID: "api", Name: "shop_api", Action: "update" }];
+    const services = [
+      web({ Image: "app:1" }, { UpdateStatus }),
+      isUpToDate ? api : { ...api, tasks: [] },
+    ];
+    await expect(wait(() => services, others)).rejects.toThrow(
+      `rolled back: a task failed\n\nSkep took shop_web back to the version before.\nshop_api ${says}.`,
+    );
+  },
+);
 
 test("a deploy whose service is stopped meanwhile has not come up", async () => {
   const stopped = web({}, { SkepStoppedAt: "2026-01-01T12:00:01Z" });

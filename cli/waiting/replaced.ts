@@ -15,11 +15,15 @@ import { mountsOf, targetOf, withMounts } from "../../shared/domain/volumes/kept
 /**
  * As in a stack's history, these are no other version: a restart, the count of a service that
  * follows its load, an adopted volume, and new data in a secret or a config from outside the stack.
+ * A further label undoes nothing either, unless the command has removed that label.
+ *
+ * @param before the spec that the command has replaced, if that is known
  */
 export function isReplaced(
   { Specs, Changes }: Pick<StackResult, "Specs" | "Changes">,
   { ID }: StackChange,
   present: ServiceSpec,
+  before: ServiceSpec = {},
 ): boolean {
   const own = Specs?.[ID];
   if (own === undefined) return false;
@@ -27,7 +31,10 @@ export function isReplaced(
     withFileIds(withForceUpdateOf({}, spec), ({ kind, name, id }) =>
       Changes.some(({ Kind, Name }) => Kind === kind && Name === name) ? id : "",
     );
-  const counted = rangeOf(own) === undefined ? present : withReplicasOf(own, present);
+  const known = { ...before.Labels, ...own.Labels };
+  const labels = Object.entries(present.Labels ?? {}).filter(([key]) => Object.hasOwn(known, key));
+  const labelled = { ...present, Labels: Object.fromEntries(labels) };
+  const counted = rangeOf(own) === undefined ? labelled : withReplicasOf(own, labelled);
   const mounts = mountsOf(counted).filter(
     (mount) => !isEngineName(firstNameOf(mount)) || covers(own, targetOf(mount)),
   );

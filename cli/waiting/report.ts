@@ -7,6 +7,7 @@ import { wasUnhealthy } from "../../shared/domain/task-reasons/reason.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import type { Finding } from "../../shared/util/error-reason.ts";
+import { logExcerpt } from "../../shared/util/log-excerpt.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
 import { apiReason } from "../api/api-verdict.ts";
 import { isWanted } from "./rollout.ts";
@@ -22,7 +23,7 @@ export interface Ending {
   readonly progress: StackProgress;
   readonly watch: Watch;
   readonly timeoutMs: number;
-  /** The stack's newest version, if a service was replaced or removed. */
+  /** The stack's newest version, if a command has replaced or removed a service. */
   readonly newest?: StackVersionReport | undefined;
   /** What the rules find in a rollback of the stack. */
   readonly rollback?: readonly Finding[] | undefined;
@@ -40,7 +41,7 @@ export interface Evidence {
   readonly advice?: readonly string[];
 }
 
-export const LOG_LINES = 15;
+const LOG_LINES = 15;
 const MAX_CULPRITS = 5;
 const MAX_LINE = 1_000;
 
@@ -76,6 +77,7 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
     ...culprits.map((one) => explain(one, ending.snapshot, evidence.get(one.id))),
     held.map(({ name, text }) => abridged(`${name} ${text}`)),
     newest ? [abridged(replacement(newest))] : [],
+    isOvertaken ? [] : takenBack(ending).map(abridged),
     ...(isOvertaken
       ? [newest ? [`To see more: ${sh`skep stack history ${stack}`}`] : []]
       : [
@@ -96,6 +98,25 @@ function textOf(paragraphs: readonly (readonly string[])[]): string {
 
 function replacement({ Version, Cause, Client }: StackVersionReport): string {
   return `It was replaced by version ${Version}: ${Cause}${Client && `, by ${Client}`}.`;
+}
+
+/** A service's `failure_action: rollback` takes no other service back. */
+function takenBack({ result, progress, snapshot }: Ending): readonly string[] {
+  const back = progress.services.filter(({ replacedBy }) => replacedBy === "rollback");
+  if (back.length === 0) return [];
+  const others = progress.services.filter(
+    (one) =>
+      !back.includes(one) &&
+      snapshot.services.has(one.id) &&
+      result.Changes.some(({ ID, Action }) => ID === one.id && Action !== "none"),
+  );
+  const line = ({ id, name }: ServiceProgress): string => {
+    const running = snapshot.services.get(id)?.tasks.filter((task) => runs(task, snapshot)) ?? [];
+    const isNew = running.length > 0 && running.every(({ isUpToDate }) => isUpToDate);
+    return `${name} ${isNew ? "runs" : "was not taken back, and keeps"} the new version.`;
+  };
+  const names = back.map(({ name }) => name).join(", ");
+  return [`Skep took ${names} back to the version before.`, ...others.map(line)];
 }
 
 function headline({ stack, progress, timeoutMs }: Ending): string {
@@ -131,7 +152,7 @@ function abridged(line: string): string {
 function quote(title: string, text: string): readonly string[] {
   const plain = stripVTControlCharacters(text).trimEnd();
   if (plain === "") return [`  ${title} is empty.`];
-  const lines = plain.split("\n").slice(-LOG_LINES);
+  const lines = logExcerpt(plain.split("\n"), LOG_LINES);
   return [`  ${title}:`, ...lines.map((line) => `  | ${line.trimEnd().split("\r").at(-1)}`)];
 }
 

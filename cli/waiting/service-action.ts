@@ -44,12 +44,8 @@ export async function act(
   context.write(`${Spec.Name}\n`);
   const resumesRollback =
     action === "resume-update" && before.UpdateStatus?.State === "rollback_paused";
-  await settle(
-    context,
-    before,
-    options,
-    resumesRollback || ["rollback", "abort-update"].includes(action),
-  );
+  const goesBack = resumesRollback || ["rollback", "abort-update"].includes(action);
+  await settle(context, before, options, goesBack ? "rollback" : "action");
 }
 
 export function getService(context: CliContext, name: string): Promise<ApiService> {
@@ -60,7 +56,7 @@ export async function settle(
   context: CliContext,
   before: Pick<ApiService, "ID"> & Partial<ApiService>,
   options: WaitOptions,
-  goesBack = false,
+  asked: "edit" | "action" | "rollback" = "edit",
 ): Promise<void> {
   // Set by `skep plan`, where the end is reached at once, or never.
   if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
@@ -69,6 +65,7 @@ export async function settle(
     quiet,
     timeoutMs: timeout / 1e6,
     before,
-    goesBack,
+    goesBack: asked === "rollback",
+    isEdit: asked === "edit",
   });
 }

@@ -103,7 +103,8 @@ export function judgeService(
   const crashes = watch.crashes.get(change.ID) ?? [];
   const input = { change, service, rollout, isCommand, nodeOf, crashes, watch, snapshot, now };
   const count = `${countArrived(rollout, isCommand)}/${rollout.replicas.wanted}`;
-  if (isReplaced(watch.result, change, service.Spec)) {
+  const first = change.Action === "update" ? watch.first?.services.get(change.ID) : undefined;
+  if (isReplaced(watch.result, change, service.Spec, first?.PreviousSpec)) {
     // Only an automatic rollback drops the previous spec.
     const back = service.PreviousSpec === undefined && rolledBack(input);
     if (back) return { ...named, ...back, count, replacedBy: "rollback" };
@@ -252,7 +253,8 @@ function underWay(input: Input): Judgement | undefined {
     const text = gap ? describeGap(gap, nodeOf) : `runs on ${hostnameOf(task, snapshot)}`;
     const crashed = crashes.findLast((crash) => crash.task.isUpToDate)?.task;
     const hasOwnReason = Boolean(task.Status.Err) && !hasEnded(task);
-    if (crashed === undefined || hasOwnReason) return { state: "waiting", text, task };
+    if (crashed === undefined || hasOwnReason)
+      return { state: "waiting", text: withMissingReplica(input, task, text), task };
     return { state: "waiting", text: `${endOf(crashed)}; tries again`, task: crashed };
   }
   const silent = rollout.running.find((one) => !runs(one, snapshot));
@@ -265,6 +267,21 @@ function underWay(input: Input): Judgement | undefined {
   const isKnown = input.change.Action === "none" && ready > 0 && haveSettled(input);
   if (isFull && (!isPerNode(service.Spec) || isKnown || !isTooEarly(input))) return undefined;
   return { state: "waiting", text: "waits for its tasks" };
+}
+
+/** An update passes a replica that has no node, so the text says how far the others are. */
+function withMissingReplica(input: Input, task: MarkedTask, text: string): string {
+  const { change, service, rollout, snapshot } = input;
+  const running = service.tasks.filter((one) => runs(one, snapshot));
+  const isMissing = !task.NodeID && !running.some(({ Slot }) => Slot === task.Slot);
+  if (change.Action !== "update" || !isMissing || !task.Status.Err || running.length === 0)
+    return text;
+  const old = running.length - rollout.running.length;
+  const others =
+    old === 0
+      ? "Every running replica has the new version"
+      : `${old === 1 ? "1 replica still runs" : `${old} replicas still run`} the version before`;
+  return `replica ${task.Slot} is missing: ${text}. ${others}`;
 }
 
 /** An idle service goes to zero whether its tasks work or not, so zero alone proves nothing. */

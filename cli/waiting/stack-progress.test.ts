@@ -161,3 +161,20 @@ test.each([
 ])("chooses the pause when %s", (_, progress, waitedMs, pauseMs) => {
   expect(pauseAfter({ services: [{ state: "done" }, progress] }, waitedMs, 0)).toBe(pauseMs);
 });
+
+test.each([
+  [true, "Every running replica has the new version"],
+  [false, "1 replica still runs the version before"],
+])(
+  "an update names the replica that has no node, and how far the others are",
+  (isUpToDate, others) => {
+    const tasks = [
+      task("a", "pending", { NodeID: "", Err: "no suitable node" }),
+      task("b", "running", { Slot: 2 }),
+      task("c", "running", { Slot: 3, isUpToDate }),
+    ];
+    const spec = { Mode: { Replicated: { Replicas: 3 } } };
+    const { progress } = play(() => [service("web", tasks, spec)], "update");
+    expect(progress.services[0].text).toBe(`replica 1 is missing: no suitable node. ${others}`);
+  },
+);

@@ -12,6 +12,7 @@ import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { DeployNews, EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
+import { logExcerpt } from "../../../shared/util/log-excerpt.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
 
@@ -95,7 +96,7 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
       text: `${intro ? mark : "Next: "}${text}`,
       command,
     })),
-    output: [...health, ...logLines.slice(-SHOWN_LINES)],
+    output: [...health, ...logExcerpt(logLines, SHOWN_LINES)],
   };
 }
 

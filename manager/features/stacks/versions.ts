@@ -5,6 +5,7 @@
 
 import type {
   Service,
+  SpecRevision,
   StackFile,
   StackService,
   StackVersion,
@@ -65,7 +66,8 @@ export function historyOfStack(
     const last = versions.at(-1);
     if (isSameStack(last, contents)) return;
     const kept = last?.variables && { variables: last.variables };
-    const origin = { ...(last === undefined ? FOUND : CHANGED), client: "", sinceMs, ...kept };
+    const cause = last === undefined ? FOUND : changeSince(tx, last, services);
+    const origin = { ...cause, client: "", sinceMs, ...kept };
     versions.push(versionAfter(tx, stack, last, { services: contents, declared: [], origin }));
   };
   const sinceMs = (version: (service: Service) => number | undefined): number =>
@@ -91,6 +93,28 @@ export function historyOfStack(
     endsUndeployed: versions.length > deployed,
     endsUnfinished: isUnfinished(services, before, (one) => isFailing(one, versions.at(-1))),
   };
+}
+
+/** Tells Skep's own rollbacks from what commands have done. Neither is a deploy. */
+function changeSince(
+  tx: ReadTx,
+  last: StackVersion,
+  services: readonly Service[],
+): Pick<Origin, "cause" | "origin"> {
+  const originsOf = ({ id }: Service): readonly SpecRevision["origin"][] =>
+    tx
+      .by("specRevision", "service", id)
+      .filter(({ meta }) => meta.versionIndex > last.meta.versionIndex)
+      .toSorted((a, b) => a.specVersion - b.specVersion)
+      .map(({ origin }) => origin);
+  const changed = services.filter(({ spec }) => !runsAsIn(last, spec));
+  const back = changed.filter((one) => originsOf(one).at(-1) === "automatic-rollback");
+  if (back.length === 0) return CHANGED;
+  const cause = `Skep rolled back ${back.map(nameOf).sort().join(", ")} after a failed update`;
+  const isAlone =
+    services.length === last.services.length &&
+    changed.every((one) => back.includes(one) && originsOf(one).length === 1);
+  return { ...CHANGED, cause: isAlone ? cause : `${CHANGED.cause}, and ${cause}` };
 }
 
 /** Counts only what has changed since `before`: an old fault says nothing about later versions. */

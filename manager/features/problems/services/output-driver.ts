@@ -8,6 +8,7 @@ import { bounded } from "../../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { specRevisionId, type TaskId } from "../../../../shared/util/ids.ts";
+import { LINES_FOR_EXCERPT, logExcerpt } from "../../../../shared/util/log-excerpt.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { abridgedLine, plainLine, plainText } from "../../../../shared/util/plain-text.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -112,7 +113,7 @@ export class TaskOutputs {
       stdout: true,
       stderr: true,
       follow: false,
-      tail: LINES,
+      tail: LINES_FOR_EXCERPT,
       sinceMs: 0,
       untilMs: 0,
     };
@@ -123,14 +124,14 @@ export class TaskOutputs {
       signal,
     )) {
       if (item.warning !== undefined && texts.length === 0) throw new Error(item.warning);
-      const more = item.lines.slice(-LINES).map(({ data }) => lineOf(data));
-      texts = [...texts, ...more].slice(-LINES);
+      const more = item.lines.slice(-LINES_FOR_EXCERPT).map(({ data }) => lineOf(data));
+      texts = [...texts, ...more].slice(-LINES_FOR_EXCERPT);
     }
     // An aborted read just ends.
     if (texts.length === 0) signal.throwIfAborted();
     // With `init`, the log is where a command that can't start is quoted.
     const spec = this.#specOf(id);
-    return texts.map((line) => hideValues(line, spec));
+    return logExcerpt(texts, LINES).map((line) => hideValues(line, spec));
   }
 
   #specOf(id: TaskId): ServiceSpec {

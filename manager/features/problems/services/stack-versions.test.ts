@@ -8,6 +8,7 @@ import { PROBLEM_SOURCE } from "../../../api/problem-source.ts";
 import { FEATURES } from "../../../process/features.ts";
 import { deployStack } from "../../stacks/deploy.ts";
 import { rollBackStack } from "../../stacks/rollback.ts";
+import { historyOfStack } from "../../stacks/versions.ts";
 import { PROBLEMS } from "../feature.ts";
 
 /** The stack has `web` on the node d, which rejects the images "bad…", and `api` on c. */
@@ -158,4 +159,15 @@ test("a change outside the stack has the service's number and the service's way 
   const { cause, next, evidence } = problem();
   expect([cause, next.command]).toEqual([blames("3 of the service"), "skep update abort shop_web"]);
   expect(evidence.deploy.stackVersion).toBeUndefined();
+});
+
+test("the history tells a rollback that Skep made from the changes of commands", async () => {
+  const { cluster, up } = await shop("rollback");
+  const causes = () =>
+    cluster.store.view((tx) => historyOfStack(tx, "shop").versions.map(({ cause }) => cause));
+  await up("bad", "api:2", 40);
+  const back = "Skep rolled back shop_web after a failed update";
+  expect(causes()).toEqual(["deploy", "deploy", back]);
+  await cluster.update("shop_api", { Mode: { Replicated: { Replicas: 2 } } });
+  expect(causes().at(-1)).toBe(`changed by other commands, and ${back}`);
 });
