@@ -29,9 +29,11 @@ export interface Finding extends Omit<Problem, "id" | "endedMs"> {
   readonly aliases?: readonly string[];
   /**
    * The kinds that may cause this finding, likeliest first. It becomes a consequence of such a
-   * finding that shares a node or a service with it.
+   * finding that shares a service with it, or a node if that finding harms the whole node.
    */
   readonly explainedBy?: readonly ProblemKind[];
+  /** The folder or the mount point whose disk is full. */
+  readonly path?: string;
   /** The keys of the findings that this one explains. It continues a problem that had such a key. */
   readonly joinedKeys?: readonly string[];
   /** The failed task's output is on its way. Until then an earlier task's output stays. */

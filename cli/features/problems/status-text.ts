@@ -3,7 +3,11 @@
 import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { fewOf, noticesOf } from "../../../shared/domain/verdict/notices.ts";
-import { type ProblemList, SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
+import {
+  type ProblemList,
+  QUORUM_LOST,
+  SEVERITIES,
+} from "../../../shared/domain/verdict/problem.ts";
 import {
   describeVerdict,
   headlineOf,
@@ -42,7 +46,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     ? ["After a start or an election, the list may be some seconds old."]
     : [];
   const open = serviceLines(unexplained(list), style);
-  const resting = style.isBrief === true ? [] : restingLines(list, style);
+  const resting = style.isBrief === true || isLeaderless(list) ? [] : restingLines(list, style);
   const below = [...facts, ...resting, ...noticeLines(list, style)];
   return [
     verdictLine(status, style),
@@ -55,8 +59,13 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
 }
 
 /** Returns the services that are not as they should be, and that no problem explains. */
-export function unexplained({ services = [] }: ProblemList): readonly Verdict[] {
-  return services.filter(isUnexplained);
+export function unexplained(list: ProblemList): readonly Verdict[] {
+  return isLeaderless(list) ? [] : (list.services ?? []).filter(isUnexplained);
+}
+
+/** The verdicts are as old as the last write then. */
+function isLeaderless({ problems }: ProblemList): boolean {
+  return problems.some(({ id }) => id.startsWith(QUORUM_LOST));
 }
 
 /** The worst come first. */

@@ -95,3 +95,36 @@ test("a problem keeps its id when its cause is found", () => {
   const { open } = record(first, withCausesJoined([engine, disk]), 2_000, true);
   expect(open).toMatchObject([{ problem: { id: first.open[0].problem.id, kind: "failing-disk" } }]);
 });
+
+const mount = finding("disk", {
+  severity: "critical",
+  explainedBy: ["disk"],
+  path: "/mnt/block",
+  services: subjects("full"),
+});
+
+test.each([
+  ["a full mount", mount],
+  ["a crash loop", finding("crash-loop", { services: subjects("full") })],
+])("%s explains its own service's failures, and not those of a neighbour", (_, cause) => {
+  const failing = (name) => ({ ...site, explainedBy: [cause.kind], services: subjects(name) });
+  const joined = withCausesJoined([cause, failing("full"), failing("hang")]);
+  expect(joined.map(({ services }) => services)).toEqual([subjects("full"), subjects("hang")]);
+});
+
+test("a full mount explains neither another one nor a trouble of its node", () => {
+  const other = { ...mount, path: "/mnt", key: "other" };
+  const loop = finding("failing-loop", { explainedBy: ["disk"] });
+  expect(withCausesJoined([mount, other, loop])).toHaveLength(3);
+});
+
+test.each([
+  ["/", 1],
+  ["/var", 1],
+  ["/var/lib/docker", 1],
+  ["/var/li", 2],
+  ["/mnt/block", 2],
+])("a full mount at %s and the engine's full disk are %i problems", (path, count) => {
+  const ofEngine = finding("disk", { severity: "critical", path: "/var/lib/docker" });
+  expect(withCausesJoined([ofEngine, { ...mount, path }])).toHaveLength(count);
+});

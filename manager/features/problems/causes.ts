@@ -1,6 +1,7 @@
 /** Keeps one cause to one problem: a finding that another explains becomes its consequence. */
 
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
+import { PROBLEMS_OF_TASKS } from "../../../shared/domain/verdict/verdict.ts";
 import type { Finding } from "../../checks/finding.ts";
 
 /** Follows each finding's `explainedBy` to the first cause. Of a circle, one finding stays. */
@@ -38,7 +39,21 @@ function explains(cause: Finding, effect: Finding): boolean {
   // While every service still runs elsewhere, a lost node makes nothing fail on other nodes.
   if (cause.kind === "lost-node" && cause.severity === "warning")
     return overlap(cause.nodes, effect.nodes);
-  return overlap(cause.nodes, effect.nodes) || overlap(cause.services, effect.services);
+  if (cause.kind === "disk" && effect.kind === "disk") return isOnMount(cause, effect);
+  if (overlap(cause.services, effect.services)) return true;
+  return !harmsOnlyItsServices(cause) && overlap(cause.nodes, effect.nodes);
+}
+
+/** The disk of a mount names its services, and a disk of the node itself names none. */
+function harmsOnlyItsServices({ kind, services }: Finding): boolean {
+  if (kind === "disk") return services.length > 0;
+  return kind === "frozen-tasks" || PROBLEMS_OF_TASKS.includes(kind);
+}
+
+/** True if the full folder of the engine or of skepd lies below the full mount's point. */
+function isOnMount(disk: Finding, mount: Finding): boolean {
+  if (harmsOnlyItsServices(disk) || !overlap(disk.nodes, mount.nodes)) return false;
+  return `${disk.path}/`.startsWith(mount.path === "/" ? "/" : `${mount.path}/`);
 }
 
 /** These kinds have one finding for all nodes with the trouble, whose causes may differ. */

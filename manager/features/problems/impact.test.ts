@@ -187,3 +187,54 @@ test("a service's own problem keeps its title, unless it has a site", async () =
     `shop.example.com is down. shop keeps crashing. ${outlook}`,
   ]);
 });
+
+test("without a quorum, nothing is said to serve or to be down now", async () => {
+  const cluster = await withDataOnLostNode();
+  cluster.leader = undefined;
+  cluster.unreachable.add("a").add("b");
+  await cluster.run(20);
+  expect(told(cluster).slice(1)).toEqual([
+    "Last seen when the cluster had a leader. The node host-d is down. " +
+      "shop was down then. Skep can't see what has happened since.",
+  ]);
+  expect(own(cluster)[1].consequences).toEqual([]);
+  cluster.leader = "a";
+  cluster.unreachable.clear();
+  await cluster.run(15);
+  expect(told(cluster)[0]).toMatch(/^shop is down/);
+});
+
+test("after a power cut, a volume's service is never said to start, or to have a backup", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.add("shop", mounting(["data"], { Mode: { Replicated: { Replicas: 1 } } }));
+  await cluster.setState(cluster.nodeOf("shop"), "down");
+  const texts = new Set();
+  for (let second = 0; second < 40; second++) {
+    await cluster.run(1);
+    for (const { impact, next } of own(cluster)) texts.add(`${impact.outlook} ${next.text}`);
+  }
+  expect([...texts]).toEqual([
+    expect.stringMatching(/^Skep waits for the node that .* Skep has no backup of volume data\./),
+  ]);
+});
+
+test.each([
+  ["without a limit", { Condition: "on-failure" }],
+  ["twice", { Condition: "on-failure", MaxAttempts: 2 }],
+  ["never", { Condition: "none" }],
+])("a failed migration that is restarted %s has one headline", async (_, RestartPolicy) => {
+  const cluster = await ProblemCluster.withManagers();
+  await cluster.add("migrate", on("d", { TaskTemplate: { RestartPolicy } }));
+  await cluster.createAfter("web", "migrate", "completed");
+  cluster.machine("d").endAll(0);
+  await cluster.run(10);
+  await cluster.restart("migrate");
+  await cluster.run(2);
+  cluster.crashEvery("d", 1_000);
+  const headlines = new Set();
+  for (let second = 0; second < 60; second++) {
+    await cluster.run(1);
+    for (const one of own(cluster)) headlines.add(`${one.severity}: ${headingOf(one)}`);
+  }
+  expect([...headlines]).toEqual(["warning: migrate has failed"]);
+});

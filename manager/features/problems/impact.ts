@@ -275,7 +275,8 @@ function prospectOf(
   const { facts, replicas } = scene.standingOf(service);
   const isBlocked =
     replicas.gaps.length > 0 && replicas.gaps.every(({ kind }) => kind === "blocked");
-  if (!isBlocked) return "start";
+  // No task starts without its volume, whatever else it waits for first.
+  if (!isBlocked && !homes.some(({ nodeId }) => scene.downNodes.has(nodeId))) return "start";
   if (homes.length > 0) return willRestore(scene, service) ? "restore" : "data";
   // A task waits some seconds for its node before another one replaces it.
   const isReplaced =

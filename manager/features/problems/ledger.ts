@@ -106,7 +106,7 @@ function problemOf(
   ended: readonly Problem[],
   now: Instant,
 ): Problem {
-  const { key, aliases: _, explainedBy, joinedKeys, outlook, ...rest } = finding;
+  const { key, aliases: _, explainedBy, joinedKeys, outlook, path, ...rest } = finding;
   const { awaitsEvidence, isUnread, failure, ...told } = rest;
   // The start of a problem that comes again may lie in its last time.
   const prefix = `${hashOf(key)}-`;

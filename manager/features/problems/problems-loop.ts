@@ -35,7 +35,7 @@ import { PLANNED } from "./impact.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { ElectionWatch } from "./nodes/elections.ts";
-import { quorumLost } from "./nodes/quorum.ts";
+import { asLastSeen, quorumLost } from "./nodes/quorum.ts";
 import { areRebooting } from "./nodes/reboots.ts";
 import { Patience } from "./patience.ts";
 import { type OutputPorts, TaskOutputs } from "./services/output-driver.ts";
@@ -126,14 +126,16 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   list(): ProblemList {
-    const all = this.#ledger.open.map(({ problem }) => problem);
+    const isBlind = this.#quorumLost !== undefined;
+    const all = this.#ledger.open.map(({ problem }) => (isBlind ? asLastSeen(problem) : problem));
     const open = all.filter(({ isOfPreview }) => !isOfPreview);
     const previewProblems = all.filter(({ isOfPreview }) => isOfPreview);
     const own = this.#ownProblem();
     const twinWriters = this.#twinWriters();
     const { needReboot = [] } = this.#ledger;
     const backups = this.#backups();
-    const notices = [...this.#ownNotices(), ...(this.#ledger.notices ?? []), ...backups.notices];
+    const seen = isBlind ? [] : (this.#ledger.notices ?? []);
+    const notices = [...this.#ownNotices(), ...seen, ...backups.notices];
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),

@@ -54,6 +54,7 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
   return newFinding({
     key: `disk ${node.id}`,
     kind: "disk",
+    path: disk.path,
     severity: isFull ? "critical" : "warning",
     title: `The disk of ${name} is ${isFull ? "full" : "almost full"}`,
     cause: `The file system with ${CONTENTS[disk.use]} (${disk.path}) ${how}.${use ? ` ${use.text}` : ""}`,

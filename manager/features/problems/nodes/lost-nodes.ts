@@ -35,6 +35,7 @@ import { recoveryAdvice, type VolumeAdvice } from "../../../volumes/advice.ts";
 import { dataChoice } from "../../../volumes/alternatives.ts";
 import { copiesOf } from "../../../volumes/copies.ts";
 import { REPLICATED_LABEL } from "../../../volumes/labels.ts";
+import { backupToRestore } from "../../../volumes/last-backup.ts";
 import type { VolumeRecords } from "../../../volumes/records.ts";
 import { rejoinedAs } from "../../../volumes/recovery.ts";
 import { answeringText } from "../../../volumes/sole-writers.ts";
@@ -363,10 +364,18 @@ function restoreAdvice(
     (name) => ofPrimaries.includes(name) || records.isReplicated(name),
   );
   const others = names.filter((name) => !replicated.includes(name));
-  const restore = `If it is gone for good, restore ${namesOf(others.map(titleOf))} from a backup.`;
-  if (replicated.length === 0) return restore;
-  const never = `Restore no backup of ${namesOf(replicated)}: the other replicas have the data.`;
-  return others.length === 0 ? never : `${restore} ${never}`;
+  const homes = services.flatMap((one) => one.homes);
+  const saved = others.filter((name) =>
+    homes.some((home) => home.id === name && backupToRestore(records, home)),
+  );
+  const unsaved = others.filter((name) => !saved.includes(name));
+  return paragraphOf([
+    saved.length > 0 &&
+      `If it is gone for good, restore ${namesOf(saved.map(titleOf))} from a backup.`,
+    unsaved.length > 0 && `Skep has no backup of ${namesOf(unsaved.map(titleOf))}.`,
+    replicated.length > 0 &&
+      `Restore no backup of ${namesOf(replicated)}: the other replicas have the data.`,
+  ]);
 }
 
 /** No command here removes a node, because somebody may paste it while the machine still runs. */

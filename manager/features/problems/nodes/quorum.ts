@@ -100,6 +100,21 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
   return [finding];
 }
 
+/** Without a leader nobody judges, so an earlier problem says nothing about the present. */
+export function asLastSeen(problem: Problem): Problem {
+  const { outages } = problem.impact ?? {};
+  const down = outages?.filter(({ endedMs }) => endedMs === undefined) ?? [];
+  const names = namesOf(down.map(({ name }) => name));
+  const then =
+    down.length === 0 ? "" : `${names} ${down.length === 1 ? "was" : "were"} down then. `;
+  const impact = {
+    summary: "Last seen when the cluster had a leader",
+    outlook: `${then}Skep can't see what has happened since.`,
+    ...(outages && { outages }),
+  };
+  return { ...problem, impact, consequences: [] };
+}
+
 /**
  * Each manager without a leader says this by itself. It can't tell dead managers from its own
  * isolation, so the next step never forces a new cluster.

@@ -80,7 +80,16 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
   const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
   const homes = held.flatMap((task) => awaitedHomes(scene, task));
   const awaitsTakeover = hasOnlyStandbys(scene);
-  return { service, trouble, lostTo, homes, awaitsTakeover, ...shortageOf(scene) };
+  const checked = { service, trouble, lostTo, homes, awaitsTakeover, ...shortageOf(scene) };
+  if (trouble === undefined || !isFailedStep(scene, trouble)) return checked;
+  // A step serves nobody. The services that wait for it may be out.
+  return { ...checked, isOut: false, trouble: { ...trouble, says: ["has failed", "have failed"] } };
+}
+
+/** One failure of a migration pauses its update, is repeated, and uses up its restarts. */
+function isFailedStep({ tx, service, verdicts }: ServiceScene, { evidence }: Trouble): boolean {
+  const isBack = service.updateStatus?.state.startsWith("rollback") === true;
+  return (evidence?.exitCode ?? 0) !== 0 && !isBack && verdicts.isAwaited(tx, service);
 }
 
 /** If no member is missing, there may never have been a primary. */

@@ -50,6 +50,7 @@ function findingOf(
     kind: "disk",
     // The mount may lie on the engine's disk.
     explainedBy: ["disk"],
+    path,
     severity: "critical",
     title: `The disk of ${path} on ${host.name} is full`,
     cause: `That file system has no free space or inodes, so the writes of ${namesOf(subjects.map(({ name }) => name))} fail there, or soon will.`,
