@@ -4,6 +4,7 @@ import { FILES } from "./files.ts";
 import { IMAGES } from "./images.ts";
 import { ORDER } from "./order.ts";
 import { ORIGIN } from "./origin.ts";
+import { OUTCOMES } from "./outcomes.ts";
 import { PRIVATE } from "./private.ts";
 import { PROTECTIONS } from "./protections.ts";
 import { REPORTS } from "./reports.ts";
@@ -14,6 +15,7 @@ export const program = sequenceProgram({
   images: IMAGES,
   bounded: BOUNDED,
   order: ORDER,
+  outcomes: OUTCOMES,
   steps: STEPS,
   origin: ORIGIN,
   values: VALUES,
