@@ -96,7 +96,7 @@ describe("a home that is lost", () => {
     await cluster.run(11);
     const [{ impact, next }] = cluster.problems.list().problems;
     expect(impact.outlook).toContain("You need to act for wiki.");
-    expect(next.text).toContain("restore volume pages from a backup");
+    expect(next.text).toContain("Skep has no backup of volume pages.");
     expect(JSON.stringify(next)).not.toMatch(/volume (forget|restore) (data|logs)/);
   });
 
