@@ -1,6 +1,6 @@
 /**
- * Lets an update pass the replicas that have no node, as when a machine is off and no other may take
- * its task. Their workers stay, so the update completes only when these replicas run too.
+ * Lets an update pass the replicas that have no node, as when a machine is off and no other may
+ * take its task. Their workers stay, so the update completes only when these replicas run too.
  */
 
 import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
