@@ -35,8 +35,9 @@ $at = index($old, "\\0");
 $base = syscall(${SYSCALLS.mmap}, 0, $size, 3, 1, fileno(FILE), 0);
 die "mmap: $!" if $base == -1;
 pipe(OUT, IN);
+$run = sprintf("%06x%06x", rand(1 << 24), rand(1 << 24));
 until ($ends) {
-  $id = "$ENV{HOSTNAME}-" . ++$n;
+  $id = "$run-" . ++$n;
   syswrite(IN, sprintf("%-31s\\n", $id));
   syscall(${SYSCALLS.read}, fileno(OUT), $base + $at, $width) == $width or die "read: $!";
   $at += $width;
