@@ -3,6 +3,7 @@
 import type { ManagerFeature } from "../api/feature.ts";
 import { labelsOf } from "../api/feature.ts";
 import { HIDDEN_FILES } from "../image-volumes/hidden-files.ts";
+import { UNKEPT_DATABASE } from "../image-volumes/unkept-database.ts";
 import type { ChangeRule } from "../judge/change.ts";
 import type { Table } from "../judge/review.ts";
 import { DATABASE_PORT } from "../protections/database-ports.ts";
@@ -37,6 +38,7 @@ export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRul
     EMPTIED_CREDENTIAL,
     DATABASE_PASSWORD,
     HIDDEN_FILES,
+    UNKEPT_DATABASE,
     ...MOUNT_RULES,
     NODE_ANSWERS,
     DRAIN,

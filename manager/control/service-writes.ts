@@ -18,7 +18,7 @@ import {
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
 import { COMPARISONS } from "../image-volumes/hidden-files.ts";
 import { readImageVolumes, withLatestVolumes } from "../image-volumes/questions-driver.ts";
-import { withInheritedVolumes } from "../image-volumes/removal.ts";
+import { inheritanceWarnings, withInheritedVolumes } from "../image-volumes/removal.ts";
 import type { Comparison } from "../image-volumes/renewal.ts";
 import { renewVolumes } from "../image-volumes/renewal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
@@ -74,7 +74,12 @@ export function createService(
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
-  return [...warnings, ...settleData(tx, id, undefined, renewal.comparisons, context)];
+  const inherited = inheritanceWarnings(tx, find(tx, "service", id));
+  return [
+    ...warnings,
+    ...inherited,
+    ...settleData(tx, id, undefined, renewal.comparisons, context),
+  ];
 }
 
 /** @returns warnings for the client */

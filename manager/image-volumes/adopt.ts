@@ -8,7 +8,7 @@ import type { SeenContainer } from "../../shared/domain/api/stack.ts";
 import type { Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { withReplicasOf } from "../../shared/domain/specs/spec-parts.ts";
-import { covers, isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
+import { covers, isEngineName, isScratch } from "../../shared/domain/volumes/image-volumes.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId, type TaskId } from "../../shared/util/ids.ts";
 import { changeSince } from "../orchestrator/dirty.ts";
@@ -43,7 +43,7 @@ export function adoptVolumes(
   // A task that has failed with another spec is not the one whose data the service would keep.
   if (!isCurrent && task.status.state !== "running" && !stored.hasUncheckedVolumes) return stored;
   const found = Object.entries(Volumes).filter(
-    ([path]) => !covers(own, path) && !covers(wanted, path),
+    ([path]) => !covers(own, path) && !covers(wanted, path) && !isScratch(wanted, path),
   );
   if (found.length === 0) return stored;
   const spec = withFound(isCurrent ? stored.spec : withReplicasOf(stored.spec, own), task, found);

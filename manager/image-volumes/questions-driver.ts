@@ -2,16 +2,18 @@
 
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { Node, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import {
   covers,
   isLasting,
+  isScratch,
   type VolumesByPath,
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { refuse } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { answerTo, INQUIRY } from "../judge/inquiry.ts";
 import { deepEqual } from "../orchestrator/dirty.ts";
@@ -23,6 +25,8 @@ import { hasOwnData, impliedRecords, usedHomeOf } from "../volumes/mounts/record
 import { adoptInPlace, specOfTask } from "./adopt.ts";
 import { CONTAINERS, type ImageFiles, type PlaceInImage } from "./containers-driver.ts";
 import { homelessAmong, keepsVolumesOf } from "./written.ts";
+
+const MAX_NODES_ASKED = 20;
 
 /**
  * Adopts the data that the task has written since its node last looked, so that a change of the
@@ -47,7 +51,8 @@ export function withLatestVolumes(
   const volumes = answerTo(views, { kind: "container", key: task.id, ask, silence: {} });
   const found = homelessAmong(tx, specOfTask(tx, task) ?? {}, volumes).filter(([path, storage]) => {
     const look = { nodeId: node.id, order: { storage, subpath: "" } };
-    return !covers(service.spec, path) && lookInto(views, look).kind === "data";
+    const isOpen = !covers(service.spec, path) && !isScratch(next, path);
+    return isOpen && lookInto(views, look).kind === "data";
   });
   return found.length === 0 ? service : adoptInPlace(tx, service, task, found);
 }
@@ -94,6 +99,37 @@ export function readImageVolumes(
     `nothing was changed: ${hostnameOf(node)} is still pulling ${image}, so Skep can't tell yet ` +
     `whether that image finds the data of ${after.spec.Name}. Try again when the node has the image`
   );
+}
+
+/**
+ * Reads the `VOLUME` paths of a new service's image, which a manager pulls if no node has it.
+ * Returns undefined if none can read it.
+ */
+export function declaredVolumesOf(
+  tx: ReadTx,
+  { spec, registryAuth: login }: Service,
+  views: ViewReader,
+): readonly string[] | undefined {
+  const [containers, image] = [views.read(CONTAINERS), imageOf(spec)];
+  const nodes = [...new Set([...tx.by("node", "role", "manager"), ...tx.all("node")])]
+    .filter((node) => !isUnreachable(node))
+    .slice(0, MAX_NODES_ASKED);
+  const [manager] = nodes;
+  if (containers === undefined || manager === undefined) return undefined;
+  const ask = async (signal: AbortSignal) => {
+    const read = (some: readonly Node[]) =>
+      Promise.any(some.map(({ id }) => containers.pathsOf(image, id, signal))).catch(
+        () => undefined,
+      );
+    const paths = await read(nodes);
+    if (paths !== undefined) return paths;
+    const files = await containers.filesOf({ image, path: "/data", login }, manager.id, signal);
+    return files === "late" ? files : read([manager]);
+  };
+  const paths = answerTo(views, { kind: "image paths", key: image, ask, silence: undefined });
+  if (paths !== "late") return paths;
+  const why = `nothing was changed: ${hostnameOf(manager)} is still pulling ${image}. Try again when the node has the image`;
+  return refuse("", why, "FAILED_PRECONDITION", { kind: "pull-under-way" });
 }
 
 export function imageFilesAt(views: ViewReader, place: PlaceInImage, nodeId: NodeId): ImageFiles {

@@ -12,11 +12,15 @@ import {
   keepsImageVolumes,
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { sh } from "../../shared/util/command-line.ts";
+import { shellWord } from "../../shared/util/plain-text.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { ownerByLabel } from "../store/owners.ts";
-import type { WriteTx } from "../store/types.ts";
+import { isPreviewOwner } from "../store/previews.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { binds } from "../volumes/home.ts";
 import { inFirstSlot, mountAt, usualNameOf, withLastingMount } from "../volumes/lasting-mounts.ts";
-import { impliedRecords, writeRecords } from "../volumes/mounts/records.ts";
+import { hasOwnData, impliedRecords, writeRecords } from "../volumes/mounts/records.ts";
 import { programOf } from "../volumes/mounts/writers.ts";
 
 /** A deploy that has read the image finds a volume by its usual name, and other clients by its record. */
@@ -60,4 +64,22 @@ export function withInheritedVolumes(tx: WriteTx, spec: ServiceSpec): ServiceSpe
     else if (record.stack === "") writeRecords(tx, [record], []);
   }
   return heir;
+}
+
+/** A test may count on an empty database, which Swarm and Compose give it after a removal. */
+export function inheritanceWarnings(tx: ReadTx, service: Service): readonly string[] {
+  const { spec, meta, owner } = service;
+  // A preview's volumes are restored before it has any service.
+  if (!hasOwnData(service) || isPreviewOwner(tx, owner)) return [];
+  const inherited = mountsOf(spec).filter((mount) => {
+    const home = isLasting(mount) ? tx.get("volumeHome", firstNameOf(mount)) : undefined;
+    return binds(home) && home.used && home.meta.createdMs < meta.createdMs;
+  });
+  if (inherited.length === 0) return [];
+  const remove = sh`skep service rm ${spec.Name ?? ""}`;
+  const erase = `skep volume rm ${inherited.map(firstNameOf).map(shellWord).join(" ")}`;
+  return [
+    `it has the data that a removed service of this name left in ${inherited.map(targetOf).join(" and ")}. ` +
+      `To start afresh, run \`${remove}\` and \`${erase}\`, and deploy again`,
+  ];
 }

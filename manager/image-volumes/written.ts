@@ -9,6 +9,7 @@ import {
   asksToKeepImageVolumes,
   covers,
   isLasting,
+  isScratch,
   keepsImageVolumes,
   MAX_PATHS,
   mayKeepImageVolumes,
@@ -17,6 +18,7 @@ import {
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { ownerByLabel } from "../store/owners.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -27,14 +29,23 @@ import { clusterWaits } from "../volumes/policy.ts";
 import { adoptInPlace, claimHomes, type Found, specOfTask, withFound } from "./adopt.ts";
 import { isHeir, noteLastingVolumes } from "./removal.ts";
 
+const UNKEPT_PATHS_LEVEL = 8;
+
 /** Takes a node's report of the anonymous volumes that a task has written. */
 export function keepWritten(tx: WriteTx, taskId: TaskId, written: VolumesByPath): void {
   const task = tx.get("task", taskId);
   const own = task && specOfTask(tx, task);
   if (task === undefined || own === undefined || !mayKeepImageVolumes(own)) return;
-  const found = homelessAmong(tx, own, written);
   const service = tx.get("service", task.serviceId) ?? successorOf(tx, task, own);
-  if (found.length === 0 || service === undefined || !keepsVolumesOf(tx, service, task)) return;
+  if (service === undefined) return;
+  // A new label counts at once, unless the node may be deleting the task's scratch volumes already.
+  const labelled = isWanted(task) ? service.spec : own;
+  const found = homelessAmong(tx, own, written).filter(([path]) => !isScratch(labelled, path));
+  if (found.length === 0) return;
+  if (!keepsVolumesOf(tx, service, task)) {
+    noteUnkept(tx, task, found);
+    return;
+  }
   const open = found.filter(([path]) => !covers(service.spec, path));
   const next = { ...service, spec: withFound(service.spec, task, open, service) };
   // The node is only believed as far as an image could go.
@@ -50,6 +61,13 @@ export function keepWritten(tx: WriteTx, taskId: TaskId, written: VolumesByPath)
   if (open.length > 0) adoptInPlace(tx, service, task, open);
   const others = found.filter((volume) => !open.includes(volume));
   if (!isWanted(task)) noteLeft(tx, service, task, others);
+}
+
+/** The status names the volumes of several replicas, which have no home and so no backup. */
+function noteUnkept(tx: WriteTx, task: Task, found: Found): void {
+  const unkeptPaths = found.map(([path]) => path);
+  if (tx.level >= UNKEPT_PATHS_LEVEL && !isSame(unkeptPaths, task.unkeptPaths))
+    tx.update("task", { ...task, unkeptPaths });
 }
 
 /** A volume with a home or a team is somebody's already, so a node can't lead this service to it. */

@@ -44,6 +44,7 @@ function sameButForHotFields(before: Task, after: Task): boolean {
     before.serviceId === after.serviceId &&
     before.serviceName === after.serviceName &&
     before.hostname === after.hostname &&
+    before.unkeptPaths === after.unkeptPaths &&
     before.slot === after.slot &&
     before.specVersion === after.specVersion &&
     before.networks === after.networks &&
@@ -80,6 +81,7 @@ type Cold =
   | "runsAgain"
   | "hasPassed"
   | "hostname"
+  | "unkeptPaths"
   | "volumes";
 type EveryFieldHasASide = Exclude<keyof Task, Hot | Cold> extends never ? true : never;
 true satisfies EveryFieldHasASide;

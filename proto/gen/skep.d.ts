@@ -1790,6 +1790,8 @@ export namespace skep {
 
             hostname: string;
 
+            unkeptPaths: string[];
+
             static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
@@ -1842,6 +1844,8 @@ export namespace skep {
                 hasPassed?: (boolean|null);
 
                 hostname?: (string|null);
+
+                unkeptPaths?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -5331,6 +5331,7 @@ export const skep = $root.skep = (() => {
                 this.assignedGeneric = [];
                 this.milestonesMs = [];
                 this.volumes = [];
+                this.unkeptPaths = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -5380,6 +5381,8 @@ export const skep = $root.skep = (() => {
             Task.prototype.hasPassed = false;
 
             Task.prototype.hostname = "";
+
+            Task.prototype.unkeptPaths = $util.emptyArray;
 
             Task.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5434,6 +5437,9 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.VolumeCheck.encode(message.volumes[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
                     writer.uint32(/* id 51, wireType 2 =*/410).string(message.hostname);
+                if (message.unkeptPaths != null && message.unkeptPaths.length)
+                    for (let i = 0; i < message.unkeptPaths.length; ++i)
+                        writer.uint32(/* id 52, wireType 2 =*/418).string(message.unkeptPaths[i]);
                 if (message.runsAgain != null && $Object.hasOwnProperty.call(message, "runsAgain") && message.runsAgain !== false)
                     writer.uint32(/* id 75, wireType 0 =*/600).bool(message.runsAgain);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5660,6 +5666,14 @@ export const skep = $root.skep = (() => {
                                 message.hostname = value;
                             else
                                 delete message.hostname;
+                            continue;
+                        }
+                    case 52: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unkeptPaths && message.unkeptPaths.length))
+                                message.unkeptPaths = [];
+                            message.unkeptPaths.push(reader.stringVerify());
                             continue;
                         }
                     }

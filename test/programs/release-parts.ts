@@ -57,7 +57,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     evidence: { args: [...seeded, "--keep-going"], minutes: 40 },
     logs: { args: [], minutes: 5 },
     entrusted: { args: seeded, minutes: 7 },
-    sequences: { args: [], minutes: 50 },
+    sequences: { args: [], minutes: 56 },
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 11 },
     "machine-sequences": { args: [], minutes: 20 },

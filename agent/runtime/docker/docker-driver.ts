@@ -52,6 +52,7 @@ import { LogOptions } from "./log-options-driver.ts";
 import { logRotatedAt, readLogs } from "./logs-driver.ts";
 import { NodeLocalNetworks } from "./node-local-networks-driver.ts";
 import { descriptionFrom, observedFrom, poolsFrom, subnetsFrom, usageFrom } from "./observed.ts";
+import { withOwnVolumes } from "./own-volumes-driver.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
 import { asPartRemoved, noContainer, throwAsUnreadable } from "./rejection.ts";
@@ -197,7 +198,8 @@ export class DockerRuntime implements Runtime {
     const logDriver = await this.#logOptions.driverFor(runnable, known, signal);
     const engine = { client: this.#client, volumes: this.#volumes };
     const checked = await withEarlyCheck(runnable, known, engine, signal);
-    const plan = containerPlan(await this.#withFolders(checked, signal), {
+    const named = await withOwnVolumes(this.#client, checked, known, signal);
+    const plan = containerPlan(await this.#withFolders(named, signal), {
       apiVersion: await this.#client.version(signal),
       image: known,
       cdiDevices,
@@ -236,7 +238,7 @@ export class DockerRuntime implements Runtime {
     } catch (error) {
       // A container that exists counts as prepared, and this one lacks a network.
       if (error instanceof PartRemoved) {
-        const unfinished = { containerId, keepsVolumes: true };
+        const unfinished = { taskId: id, containerId, keepsVolumes: true };
         await deleteContainer(this.#client, this.#options.clock, unfinished, signal);
       }
       throw error;
@@ -377,7 +379,7 @@ export class DockerRuntime implements Runtime {
     if (containerId !== undefined) {
       const { clock } = this.#options;
       await this.#inTurn(signal, () =>
-        deleteContainer(this.#client, clock, { containerId, keepsVolumes }, signal),
+        deleteContainer(this.#client, clock, { taskId, containerId, keepsVolumes }, signal),
       );
     }
     this.#forget(taskId);

@@ -21,7 +21,8 @@ const MAX_NAMES = 100;
 const OF_BACKUPS = ["volumeHome", "volumeBackup", "clusterBackup", "secret"];
 const OF_ADDRESSES = ["node", "cluster", "service"];
 
-export function changesCoverage({ table }: Change): boolean {
+export function changesCoverage({ table, before, after }: Change): boolean {
+  if (table === "task") return (after ?? before).unkeptPaths !== undefined;
   return OF_BACKUPS.includes(table) || OF_ADDRESSES.includes(table);
 }
 
@@ -46,7 +47,8 @@ function coverageOf(tx: ReadTx, exposed: readonly ExposedVolume[]): BackupCovera
     services.filter((service) => !isExempt(service)),
   );
   const kept = homes.map(({ id }) => id).filter((name) => !needless.has(name));
-  const names = [...new Set([...kept, ...written])];
+  const homeless = exposed.flatMap(({ name, lacks }) => (lacks === "home" ? name : []));
+  const names = [...new Set([...kept, ...written, ...homeless])];
   const isSaved = (name: string): boolean =>
     lastBackupOf(tx.get("volumeHome", name), tx.get("volumeBackup", name)) !== undefined;
   const beside = new Set(

@@ -36,8 +36,19 @@ test("a volume with data and without the label takes the headline, until it says
   expect(notices()).toEqual([]);
 });
 
-test("a volume that can't have the label does not count", async () => {
-  await cluster.create("agent", mounting(["each"], { Mode: { Global: {} } }));
+test("a volume that no backup can cover takes the headline too, until its service says none", async () => {
+  const DriverConfig = { Name: "local", Options: { type: "nfs", device: ":/share" } };
+  const share = { Type: "volume", Source: "share", Target: "/s", VolumeOptions: { DriverConfig } };
+  await cluster.create("agent", mounting(["rows", share], { Mode: { Global: {} } }));
+  await cluster.run();
+  expect(notices()).toEqual([
+    expect.stringMatching(/^The volumes rows and share have no backup .* give agent the label/),
+  ]);
+  await cluster.update("agent", { Labels: { "skep.backup": "none" } });
+  expect(notices()).toEqual([]);
+});
+
+test("a volume that no service writes does not count", async () => {
   await cluster.create("gone", mounting(["left"]));
   const readOnly = { Type: "volume", Source: "left", Target: "/left", ReadOnly: true };
   await cluster.run();

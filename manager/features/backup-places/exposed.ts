@@ -1,9 +1,15 @@
-/** Finds the volumes whose data would be lost with their machine, although a backup could save them. Pure. */
+/** Finds the volumes whose data would be lost with their machine, for lack of a backup. Pure. */
 
 import { wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
 import type { BackupSecrets, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
+import {
+  discardsImageVolumes,
+  isSingleReplica,
+} from "../../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
@@ -12,13 +18,15 @@ import { isPreviewOwner } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
-import { isBorrower } from "../../volumes/policy.ts";
+import { isBorrower, needsHome } from "../../volumes/policy.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { type TieFacts, tiedFoldersOf, tieFactsOf } from "../../volumes/ties.ts";
 import { whyStoredThere } from "../restore-on-loss/storage.ts";
 import { isBound } from "../volume-backups/bound.ts";
-import { jobsOf, volumesToBackUp } from "../volume-backups/jobs.ts";
+import { jobsOf, volumeOfMount, volumesToBackUp } from "../volume-backups/jobs.ts";
 import { settingsOf } from "../volume-backups/labels.ts";
+import { isNotLocal } from "../volume-backups/lapse.ts";
+import { holdsData } from "../volume-backups/left-out.ts";
 import { isInFolder, placeOf, placeText, whyNoPlace } from "../volume-backups/place.ts";
 
 /** The folders of backups that are mounted shares, each by its `shareKey`. */
@@ -37,14 +45,12 @@ export interface ExposedVolume {
    * - `run`: the place has no backup of the volume's present data yet.
    * - `distance`: the place is on the volume's own machine.
    * - `mount`: the data are in a plain bind mount, which a backup leaves out.
+   * - `home`: each task or node has its own volume, or the volume is not local. Skep can't back it up.
    */
-  readonly lacks: "label" | "place" | "run" | "distance" | "mount";
+  readonly lacks: "label" | "place" | "run" | "distance" | "mount" | "home";
 }
 
-/**
- * Only data for which the user can get a backup count. So a removed stack's volume does not, and
- * neither does one that each node has separately.
- */
+/** Only what a service writes counts, so a removed stack's volume does not. */
 export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolume[] {
   const services = [...tx.all("service")].filter((one) => mayNeedBackups(tx, one));
   const lacking = new Map<string, ExposedVolume | undefined>();
@@ -62,6 +68,10 @@ export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolu
   for (const service of services) {
     for (const name of tiedBindsOf(service, ties))
       if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "mount" });
+  }
+  for (const service of services) {
+    for (const name of homelessVolumesOf(tx, service))
+      if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "home" });
   }
   const saved = new Set([...lacking].flatMap(([name, one]) => (one ? [] : dataKey(tx, name))));
   return [...lacking.values()]
@@ -84,6 +94,21 @@ function tiedBindsOf(service: Service, ties: TieFacts): readonly string[] {
   return writtenBy(service)
     .map(({ name }) => name)
     .filter((name) => tied.includes(name));
+}
+
+function homelessVolumesOf(tx: ReadTx, service: Service): readonly string[] {
+  const { id, spec } = service;
+  const named = mountsOf(spec)
+    .filter(holdsData)
+    .flatMap((mount) => {
+      const volume = volumeOfMount(service, mount, 1);
+      if (volume === undefined) return (mount.Type === "volume" && mount.Source) || [];
+      return needsHome(spec, volume) && !isNotLocal(tx, volume.name) ? [] : volume.name;
+    });
+  if (isSingleReplica(spec) || discardsImageVolumes(spec)) return named;
+  const tasks = tx.by("task", "service", id).filter(isWanted);
+  const paths = tasks.flatMap(({ unkeptPaths = [] }) => unkeptPaths);
+  return [...named, ...paths.map((path) => `${spec.Name}'s ${path}`)];
 }
 
 function mayNeedBackups(tx: ReadTx, service: Service): boolean {

@@ -71,6 +71,9 @@ const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx)
     `A backup leaves out a plain bind mount. Deploy ${serviceNames(volumes)} with \`skep up\`, where a mount with type: bind needs ` +
     "bind.create_host_path: true. Or add the mount again with " +
     "`skep service update --mount-add` and the option bind-create-src. If the data need no backup, set the label skep.backup=none.",
+  home: (volumes) =>
+    `Skep can't back up ${volumeNames(volumes)}: a backup needs a local volume with a home, such as a single replica's, or one with {{.Task.Slot}} in its name. ` +
+    `If you back the data up yourself, or they need no backup, give ${serviceNames(volumes)} the label skep.backup=none.`,
   place: placeStep,
   run(volumes) {
     const commands = volumes.slice(0, 1).map(({ name }) => backupCommand(name));

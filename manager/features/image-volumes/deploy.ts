@@ -13,6 +13,7 @@ import {
   IMAGE_VOLUMES_LABEL,
   isEngineName,
   isLasting,
+  isScratch,
   keepsImageVolumes,
   originOf,
   unnamedAmong,
@@ -131,7 +132,9 @@ function withOpenPaths(
   spec: ServiceSpec,
   stored: Service | undefined,
 ): ServiceSpec {
-  const open = openPaths(spec, declaredPaths(tx, keeping)).filter(
+  // A scratch volume that a removed service has kept stays kept.
+  const kept = stored === undefined ? inheritedPaths(tx, spec) : [];
+  const open = openPaths(spec, declaredPaths(tx, keeping), kept).filter(
     (path) => !staysAnonymous(keeping, path),
   );
   if (open.length === 0) return spec;
@@ -162,6 +165,10 @@ function declaredPaths(tx: ReadTx, { spec, stored, seen }: Keeping): readonly st
     return mountsOf(stored.spec)
       .filter((mount) => originOf(mount) === "image")
       .map(targetOf);
+  return inheritedPaths(tx, spec);
+}
+
+function inheritedPaths(tx: ReadTx, spec: ServiceSpec): readonly string[] {
   return tx
     .by("mountRecord", "service", spec.Name ?? "")
     .filter(({ state, origin }) => state === "kept" && origin === "image")
@@ -175,10 +182,15 @@ function isInOtherSlot(tx: ReadTx, stored: Service | undefined): boolean {
   return slots.length > 0 && !slots.includes(1);
 }
 
-/** The paths at which the engine would make an anonymous volume. */
-function openPaths(spec: ServiceSpec, declared: readonly string[]): readonly string[] {
+/** The paths at which the engine would make an anonymous volume, without the scratch ones. */
+function openPaths(
+  spec: ServiceSpec,
+  declared: readonly string[],
+  kept: readonly string[] = [],
+): readonly string[] {
+  const ofImage = declared.filter((path) => kept.includes(path) || !isScratch(spec, path));
   const unnamed = mountsOf(spec).filter(isUnnamed).map(targetOf);
-  return [...new Set([...declared, ...unnamed])].filter((path) => !covers(spec, path));
+  return [...new Set([...ofImage, ...unnamed])].filter((path) => !covers(spec, path));
 }
 
 /** A path that the file lists as an anonymous volume keeps the data that the container has there. */

@@ -2,11 +2,14 @@
 
 import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volumes.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
+import { seldom } from "../../checks/finding.ts";
 import { noteLastingVolumes } from "../../image-volumes/removal.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
+import { imageVolumeNotices } from "./notices.ts";
 
 export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],
+  problemChecks: [seldom(imageVolumeNotices)],
   complete: withLastingMounts,
   beforeRemove: noteLastingVolumes,
 };

@@ -23,7 +23,9 @@ import { GUARDED_TAGS } from "../../control/moved-tag.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { COMPARISONS } from "../../image-volumes/hidden-files.ts";
+import { inheritanceWarnings } from "../../image-volumes/removal.ts";
 import { renewVolumes } from "../../image-volumes/renewal.ts";
+import { SEEN_VOLUMES } from "../../image-volumes/unkept-database.ts";
 import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
@@ -127,6 +129,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const images = deploy.isCheck && lastImages(write, wanted);
   // A check comes before the build, when the new images may not exist.
   if (!deploy.isCheck && outcome.refusals.length === 0) review.note(COMPARISONS, comparisons);
+  review.note(SEEN_VOLUMES, deploy.seen);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
@@ -137,8 +140,11 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   });
   for (const {
     spec: { Name = "" },
+    stored,
     notices = [],
   } of wanted) {
+    const [created] = stored === undefined ? tx.by("service", "name", Name) : [];
+    if (created !== undefined) outcome.warn("service", Name, inheritanceWarnings(tx, created));
     if (!leaving.includes(Name)) outcome.warn("service", Name, notices);
   }
   for (const { stored } of wanted.filter(isUnchanged)) if (stored) checkUnchanged(write, stored);

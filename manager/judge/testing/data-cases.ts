@@ -176,6 +176,23 @@ export const DATA_CASES = {
       label("skep.image-volumes", "discard"),
     ]),
   ],
+  "unkept-database": [
+    { Args: ["redis-server", "--appendonly", "yes"] },
+    { Args: ["sh", "-c", "redis-server --save 60 1"] },
+    { Env: ["REDIS_AOF_ENABLED=yes"] },
+  ].map((told) => {
+    const redis = (more) => app("redis", { Image: "redis:8.6", ...told, ...more });
+    return edit(
+      DB,
+      [DB, redis()],
+      [
+        ["Mount a volume", sending(DB, redis(volume("aof")))],
+        label("skep.image-volumes", "discard"),
+      ],
+      SPEC_DOORS,
+      { SeenVolumes: { shop_redis: { Paths: ["/tmp"] } } },
+    );
+  }),
   "renamed-writer": [
     edit(
       DB,

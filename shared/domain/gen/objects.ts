@@ -250,6 +250,8 @@ export interface Task {
   readonly hasPassed?: boolean;
   /** its container's, if its data keep one: see KeptHostname */
   readonly hostname?: string;
+  /** it has written anonymous volumes that end with it */
+  readonly unkeptPaths?: readonly string[];
 }
 
 export function encodeTask(value: Task): skep.v1.Task.$Properties {
@@ -277,6 +279,7 @@ export function encodeTask(value: Task): skep.v1.Task.$Properties {
   if (value.runsAgain !== undefined) wire.runsAgain = value.runsAgain;
   if (value.hasPassed !== undefined) wire.hasPassed = value.hasPassed;
   if (value.hostname !== undefined) wire.hostname = value.hostname;
+  if (value.unkeptPaths !== undefined) wire.unkeptPaths = value.unkeptPaths.slice();
   return wire;
 }
 
@@ -304,6 +307,7 @@ export function decodeTask(wire: skep.v1.Task.$Properties): Task {
   if (wire.runsAgain) value.runsAgain = wire.runsAgain;
   if (wire.hasPassed) value.hasPassed = wire.hasPassed;
   if (wire.hostname) value.hostname = wire.hostname;
+  if (wire.unkeptPaths?.length) value.unkeptPaths = decodeList(wire.unkeptPaths);
   return value;
 }
 
@@ -332,6 +336,7 @@ export function copyTask(value: Task): Draft<Task> {
   if (value.runsAgain !== undefined) copy.runsAgain = value.runsAgain;
   if (value.hasPassed !== undefined) copy.hasPassed = value.hasPassed;
   if (value.hostname !== undefined) copy.hostname = value.hostname;
+  if (value.unkeptPaths !== undefined) copy.unkeptPaths = value.unkeptPaths;
   return copy;
 }
 

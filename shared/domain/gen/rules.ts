@@ -32,6 +32,7 @@ export const ASKING_RULES: readonly string[] = [
   "socket-folder",
   "split-data",
   "stale-file",
+  "unkept-database",
   "unmeasured-copy",
   "unset-variable",
   "unused-volume",

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseVolumePaths, unkeptWarnings } from "./image-volumes.ts";
+import { isScratch, parseVolumePaths, unkeptWarnings } from "./image-volumes.ts";
 
 const spec = (Replicas: number, Mounts: readonly object[] = [], Labels = {}) => ({
   Labels,
@@ -29,4 +29,24 @@ test.each([
   ["the label", spec(2, [], { "skep.image-volumes": "discard" }), /^$/],
 ])("the warning for a service with %s", (_, given, warning) => {
   expect(unkeptWarnings(given, ["/data"]).join()).toMatch(warning);
+});
+
+test.each([
+  ["/tmp", {}, true],
+  ["/run/php", {}, true],
+  ["/var/log/nginx", { "skep.backup": "none" }, true],
+  ["/var/cache", { "skep.volume": "shared" }, true],
+  ["/tmpdata", {}, false],
+  ["/var", {}, false],
+  ["/tmp", { "skep.image-volumes": "keep" }, false],
+  ["/tmp", { "skep.backup": "@daily" }, false],
+  ["/tmp", { "skep.volume": "home" }, false],
+  ["/tmp", { "skep.volume": "follow" }, false],
+])("a VOLUME at %s with the labels %o is scratch: %s", (path, Labels, expected) => {
+  expect(isScratch({ Labels }, path)).toBe(expected);
+});
+
+test("a file's anonymous volume is never scratch", () => {
+  const ContainerSpec = { Mounts: [{ Type: "volume", Target: "/tmp/" }] };
+  expect(isScratch({ TaskTemplate: { ContainerSpec } }, "/tmp")).toBe(false);
 });

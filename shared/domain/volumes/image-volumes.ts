@@ -3,6 +3,7 @@
  * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
 
+import { asksForBackups } from "../../features/volume-backups/backup-secrets.ts";
 import { parseEngineOptions } from "../devices/engine-options.ts";
 import { LABELS } from "../gen/labels.ts";
 import { labelOf } from "../labels/label-values.ts";
@@ -11,6 +12,7 @@ import { type Label, oneOf, STACK_LABEL } from "../labels/service-labels.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
 import { isPerNode } from "../specs/service-mode.ts";
+import { isAtOrIn } from "./folders.ts";
 import { isUnnamed, mountsOf, targetOf } from "./kept-mounts.ts";
 
 export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
@@ -19,7 +21,7 @@ export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
   otherWords: ["anonymousvolumes", "anonvolumes"],
   about:
     "With `discard`, the data in [an image's `VOLUME`](../guides/volumes.md#an-images-volume) end with " +
-    "their task, as in Swarm. With `keep`, they stay even if a new image brings other files there.",
+    "their task, as in Swarm. With `keep`, they stay even at a scratch path such as `/tmp`, or if a new image brings other files there.",
 };
 
 export const DISCARD_ADVICE: string = `For a cache, add the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
@@ -62,6 +64,22 @@ export function isSingleReplica(spec: ServiceSpec): boolean {
 
 export function asksToKeepImageVolumes(spec: ServiceSpec): boolean {
   return labelOf(spec, IMAGE_VOLUMES_LABEL) === "keep";
+}
+
+const SCRATCH_TREES: readonly string[] = ["/tmp", "/run", "/var/log", "/var/cache"];
+const TYING_POLICIES: readonly unknown[] = ["home", "follow", "shared,follow"];
+
+/**
+ * True if the files in an image's `VOLUME` at this path end with their task. Many Java images have
+ * `VOLUME /tmp`, which must not tie them to a node. A mount in the spec is never scratch.
+ */
+export function isScratch(spec: ServiceSpec, path: string): boolean {
+  if (!SCRATCH_TREES.some((tree) => isAtOrIn(path, tree))) return false;
+  const isAsked =
+    asksToKeepImageVolumes(spec) ||
+    asksForBackups(spec) ||
+    TYING_POLICIES.includes(spec.Labels?.[LABELS.volume.name]);
+  return !isAsked && !mountsOf(spec).some((mount) => targetOf(mount) === path);
 }
 
 /** True if the service gets lasting mounts. */
@@ -150,7 +168,7 @@ export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): rea
   const ofFirst = mountsOf(spec).filter((mount) => originOf(mount) === "image");
   return paths.flatMap((path) => {
     const isKeptOnce = ofFirst.some((mount) => targetOf(mount) === path);
-    if (covers(spec, path) && !isKeptOnce) return [];
+    if (isScratch(spec, path) || (covers(spec, path) && !isKeptOnce)) return [];
     const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
     return [
       `${whose} in the image's VOLUME ${path} end with their task. To keep them, mount a volume there. ${DISCARD_ADVICE}`,

@@ -26,6 +26,7 @@ import {
   hasLastingMounts,
   IMAGE_VOLUMES_LABEL,
   isLasting,
+  isScratch,
   isSingleReplica,
   type VolumesByPath,
 } from "../../domain/volumes/image-volumes.ts";
@@ -113,7 +114,7 @@ function getsAnonymousVolume(
   if (mountsOf(spec).some(isUnnamed)) return true;
   // Whoever gave the service a lasting mount has seen all of its volumes.
   if (imagePaths === undefined) return hasLastingMounts(spec) ? false : undefined;
-  return imagePaths.some((path) => !covers(spec, path));
+  return imagePaths.some((path) => !covers(spec, path) && !isScratch(spec, path));
 }
 
 /** Names the one service, because the flag on a whole stack gives up the others' data too. */
@@ -134,7 +135,7 @@ export function keepsAnonymousVolumes(spec: ServiceSpec): boolean {
 export function unkeptAmong(spec: ServiceSpec, volumes: VolumesByPath): VolumesByPath {
   const ofFirstReplica = isSingleReplica(spec) ? [] : mountsOf(spec).filter(isLasting);
   const isUnkept = ([path, name]: [string, string]): boolean =>
-    !covers(spec, path) ||
+    (!covers(spec, path) && !isScratch(spec, path)) ||
     ofFirstReplica.some((mount) => targetOf(mount) === path && !mount.Source?.includes(name));
   return Object.fromEntries(Object.entries(volumes).filter(isUnkept));
 }

@@ -102,6 +102,20 @@ async function oldShop(spec = db()) {
 }
 
 describe("a new service", () => {
+  test("gets no volume at a scratch path, unless a removed service has kept one there", async () => {
+    const shop = await shopIn();
+    const [seen, kept] = [{ Paths: ["/tmp"] }, [lastingName("shop_db", "/tmp", "1")]];
+    expect([await shop.up(db(), seen), shop.volumes()]).toEqual(["", []]);
+    await shop.up(db({ Env: ["A=1"], Labels: { "skep.image-volumes": "keep" } }), seen);
+    await shop.up(db({ Env: ["A=2"] }), seen);
+    expect(shop.volumes()).toEqual(kept);
+    await shop.remove();
+    expect(await shop.up(db(), seen)).toMatch(
+      /a removed service .* left in \/tmp. To start afresh/,
+    );
+    expect(shop.volumes()).toEqual(kept);
+  });
+
   test("is told once what changes, and keeps its volume with every client", async () => {
     const shop = await shopIn();
     expect(await shop.up()).toMatch(/VOLUME \/data .* waits .* drained.* stop-first.*=discard/);

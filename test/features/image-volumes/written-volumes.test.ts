@@ -1,5 +1,7 @@
 /** Anonymous volumes through Docker's API, with the real managers' duties and agents on virtual time. */
 import { describe, expect, test } from "vitest";
+import { exposedVolumes } from "../../../manager/features/backup-places/exposed.ts";
+import { imageVolumeNotices } from "../../../manager/features/image-volumes/notices.ts";
 import { keepWritten } from "../../../manager/image-volumes/written.ts";
 import { MAX_PATHS } from "../../../shared/domain/volumes/image-volumes.ts";
 import { DataCluster } from "../volumes/data-model/data-cluster.ts";
@@ -13,12 +15,12 @@ function db({ Image = "db:1", Env = [], Mounts = [], Replicas = 1, ...more } = {
   return { Name: "db", Mode: { Replicated: { Replicas } }, TaskTemplate, ...more };
 }
 
-/** The images `db:*` have `VOLUME /data`. A task writes only when the test says so. */
-async function running(spec = db(), policy?: "anywhere") {
+/** The images `db:*` have a `VOLUME` at `path`. A task writes only when the test says so. */
+async function running(spec = db(), policy?: "anywhere", path = "/data") {
   const cluster = await DataCluster.start(policy);
   cluster.writeOnce = () => {};
   for (const { machine } of cluster.hosts)
-    machine.volumesOfImage = (image) => (image.startsWith("db:") ? ["/data"] : []);
+    machine.volumesOfImage = (image) => (image.startsWith("db:") ? [path] : []);
   const { api } = new Terminal(cluster);
   const send = async (path: string, body?: object, method = "POST") => {
     await cluster.during(api.call(path, { method, body }));
@@ -269,4 +271,63 @@ test("the volumes without data go with their containers, also beside one that is
   await update(db({ Image: "db:2" }));
   await remove();
   expect(volumeCount()).toBe(1);
+});
+
+const noticesOf = ({ store, clock }) =>
+  store.view((tx) => imageVolumeNotices({ tx, now: clock.now() })).map(({ text }) => text);
+
+describe("a scratch VOLUME", () => {
+  const KEEP = { Labels: { "skep.image-volumes": "keep" } };
+
+  test("ties no service, and leaves no volume behind", async () => {
+    const shop = await running(db(), undefined, "/var/cache/app");
+    shop.write();
+    await shop.crash();
+    expect([shop.writes(), shop.cluster.homes()]).toEqual([[0], {}]);
+    shop.write();
+    await shop.update(db({ Replicas: 2 }));
+    expect(shop.containers()).toHaveLength(2);
+    await shop.remove();
+    expect(shop.volumeCount()).toBe(0);
+  });
+
+  test("is kept from the moment that a label asks, and until the label discard", async () => {
+    const shop = await running(db(), undefined, "/tmp");
+    shop.write();
+    await shop.update(db(KEEP));
+    await shop.crash();
+    expect([shop.writes(), noticesOf(shop.cluster)]).toEqual([[1], []]);
+    await shop.update(db({ Env: ["A=1"] }));
+    expect([shop.writes(), noticesOf(shop.cluster)]).toEqual([
+      [1],
+      [expect.stringMatching(/^db keeps its image's VOLUME \/tmp.* skep.image-volumes=discard/)],
+    ]);
+    await shop.update(db({ Labels: { "skep.image-volumes": "discard" } }));
+    expect([shop.writes(), noticesOf(shop.cluster)]).toEqual([[0], []]);
+  });
+});
+
+test("the status says for an hour that a new service has a removed one's data", async () => {
+  const { cluster, remove, send, write } = await running();
+  write();
+  await cluster.run(3);
+  expect(noticesOf(cluster)).toEqual([]);
+  await remove();
+  await send("/services/create", db());
+  expect(noticesOf(cluster)).toEqual([
+    expect.stringMatching(
+      /^db: .* left in \/data.* `skep service rm db` and `skep volume rm \w{64}`/,
+    ),
+  ]);
+  const later = { store: cluster.store, clock: { now: () => cluster.clock.now() + 3_600_000 } };
+  expect(noticesOf(later)).toEqual([]);
+});
+
+test("the VOLUME of several replicas lacks a backup once one of them has written it", async () => {
+  const { cluster, write } = await running(db({ Replicas: 2 }));
+  const exposed = () => cluster.store.view((tx) => exposedVolumes(tx, [])).map(({ name }) => name);
+  expect(exposed()).toEqual([]);
+  write();
+  await cluster.run(3);
+  expect(exposed()).toEqual(["db's /data"]);
 });

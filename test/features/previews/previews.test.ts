@@ -335,3 +335,12 @@ describe("previews", () => {
     await expect(admin.open()).rejects.toThrow("not enabled");
   });
 });
+
+test("a preview's database has the host name under which staging wrote its data", async () => {
+  await cluster.up();
+  const [staging, preview] = ["staging_db", `${STACK}_db`].map((name) =>
+    cluster.tasks(name).at(-1),
+  );
+  expect(staging.hostname).toMatch(/^[0-9a-f]{12}$/);
+  expect(preview.hostname).toBe(staging.hostname);
+});

@@ -5,6 +5,7 @@
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import {
   asksToKeepImageVolumes,
+  isScratch,
   keepsImageVolumes,
   mayKeepImageVolumes,
   unnamedAmong,
@@ -238,8 +239,10 @@ export class AnonymousWatch {
     const { worker, records, logger } = this.#ports;
     const observed = worker.lastSeenOf(id);
     const watch = observed && this.#watchOf(id, observed);
-    if (!watch || !this.#keeps(worker.known(id)?.spec ?? {})) return;
+    const spec = worker.known(id)?.spec ?? {};
+    if (!watch || !this.#keeps(spec)) return;
     await this.#search(watch, observed);
+    for (const [path, volume] of watch.volumes) if (isScratch(spec, path)) volume.content = "none";
     const names = [...watch.volumes.values()].filter(mayHoldData).map(({ name }) => name);
     watch.spared = new Set(names);
     for (const volume of names) {

@@ -5,6 +5,7 @@ import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objec
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { shortContainerId } from "../../../../shared/domain/tasks/task-name.ts";
 import { PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
+import { isScratch } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
@@ -56,7 +57,7 @@ function anonymousOf({ Mounts }: Container, spec: ServiceSpec): readonly KeptVol
       target: targetOf({ Target: Destination }),
       name: Name,
     }))
-    .filter(({ target }) => !named.includes(target))
+    .filter(({ target }) => !named.includes(target) && !isScratch(spec, target))
     .sort((a, b) => (a.target < b.target ? -1 : 1));
 }
 

@@ -5,6 +5,7 @@ import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
 import { FINDINGS } from "./findings.ts";
 import { FOLDERS } from "./folders.ts";
+import { HOSTNAMES } from "./hostnames.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
@@ -15,6 +16,7 @@ import { REPLICAS } from "./replicas.ts";
 import { sequenceProgram } from "./runner.ts";
 import { STOPS } from "./stops.ts";
 import { STORAGE } from "./storage.ts";
+import { UNKEPT_VOLUMES } from "./unkept-volumes.ts";
 import { UPDATES } from "./updates.ts";
 import { WRITTEN_VOLUMES } from "./written-volumes.ts";
 
@@ -23,6 +25,8 @@ export const program = sequenceProgram({
   "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
   "written-volumes": WRITTEN_VOLUMES,
+  "unkept-volumes": UNKEPT_VOLUMES,
+  hostnames: HOSTNAMES,
   stops: STOPS,
   "only-copies": ONLY_COPIES,
   storage: STORAGE,

@@ -8,7 +8,7 @@ import { type File, numberedName } from "./file.ts";
 type EditTurn = Turn & { readonly operator: Editor };
 
 /** The `VOLUME` of web's image. */
-const TMP = "/tmp";
+const TMP = "/srv/tmp";
 /** A node reports the first data in an anonymous volume or a plain folder within this time. */
 const FIRST_REPORT_SECONDS = 2;
 

@@ -34,7 +34,7 @@ export const SERVICE_KEYS = ["db", "postgres"] as const;
 
 export const IMAGES = {
   "app:1": {},
-  "web:1": { volume: "/tmp" },
+  "web:1": { volume: "/srv/tmp" },
   "db:1": { volume: "/var/lib/db/data", dataPath: "/var/lib/db/data" },
   "db:2": { volume: "/var/lib/db", dataPath: "/var/lib/db/data" },
   "fork:1": { volume: "/opt/fork", dataPath: "/opt/fork" },
