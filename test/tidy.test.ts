@@ -157,6 +157,7 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "access/uploads.ts": "the agent's store of images keeps each team's apart",
   "audit/api.ts": "skepd notes the commands that its proxy passes to the engine",
   "autoscale/count.ts": "a new spec and its number of replicas are one write",
+  "autoscale/queues.ts": "the leader and skepd read the queues with one client",
   "autoscale/scale-report.ts": "a part of the report of `skep why`",
   "autoscale/secret-labels.ts": "a Compose project sends the secrets that labels name",
   "autoscale/signals-topic.ts": "managers and nodes share the clients that answer its questions",

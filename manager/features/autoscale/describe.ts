@@ -12,6 +12,7 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { formatMebibytes } from "../../../shared/util/size.ts";
 import { timestamp } from "../../api/json.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { queueHint } from "./queue-hint.ts";
 import { runningTasks } from "./reporter.ts";
 import { type Decision, type Reading, type Situation, wishOf } from "./rule.ts";
 import type { ScaledService } from "./scaled-service.ts";
@@ -32,8 +33,10 @@ const WORDS: Readonly<Record<SignalName, (total: number, target: number) => [str
 function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): string {
   if (total === undefined) return problem ?? "no task runs";
   const [load, each] = WORDS[signal](total, target);
+  const activity =
+    signal === "redis" ? "a set that all queues share has a job" : "a client is active";
   const parts = [
-    total === 0 && isActive ? "a client is active" : load,
+    total === 0 && isActive ? activity : load,
     Number.isFinite(target) ? `target ${each} a task` : "any request keeps one task",
     ...(problem ? [problem] : uncounted > 0 ? [`${uncounted} starting and not counted`] : []),
   ];
@@ -116,8 +119,8 @@ export function describeScale(
   const undecided = isStopped(service)
     ? (["stopped", `${stoppedText(Name)} with this count.`] as const)
     : (["waiting", unfit ?? "The leader has not measured the load yet."] as const);
-  const [State, Decision] =
-    situation && decision ? verdictOf(Name, situation, decision) : undecided;
+  const [State, verdict] = situation && decision ? verdictOf(Name, situation, decision) : undecided;
+  const hint = State === "asleep" ? queueHint(spec) : undefined;
   return {
     ID,
     Name,
@@ -129,7 +132,7 @@ export function describeScale(
     Signals: situation?.readings.map((one) => signalState(one, situation.replicas)) ?? [],
     ...(decision?.wish !== undefined && { Wish: decision.wish }),
     State,
-    Decision,
+    Decision: hint === undefined ? verdict : `${verdict} But ${hint}.`,
     ...(scale && {
       LastChange: { At: timestamp(scale.sinceMs), Reason: scale.reason },
     }),

@@ -8,12 +8,15 @@ import {
 } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { RANGE_LABEL } from "../../../shared/domain/specs/replica-range.ts";
+import { keysIn, LIBRARIES, type Queue } from "../../../shared/features/autoscale/queues.ts";
 import { PROMQL_SECRET, REDIS_SECRET } from "../../../shared/features/autoscale/secret-labels.ts";
 import { type ServerUrl, serverUrls } from "../../../shared/features/autoscale/server-url.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
+import type { Unclear } from "../../../shared/util/typed-text.ts";
 import { CPU_TARGETS, MEMORY_TARGETS, type UsageTarget, whyNoTarget } from "./usage-target.ts";
 
 const MAX_TEXT_CHARACTERS = 4_000;
+const MAX_QUEUES = 50;
 
 /** Returns a `misplaced` that asks for the range, and for these labels with an example of each. */
 function needs(others: Readonly<Record<string, string>> = {}) {
@@ -60,23 +63,76 @@ export const REQUESTS_LABEL: Label<number> = {
   about: "Each task should have this many [open requests](../guides/autoscaling.md#requests).",
 };
 
-const needsRedis = needs({ "skep.scale.redis": "jobs" });
+const needsKey = needs({ "skep.scale.redis": "jobs" });
+const needsServer = needs({
+  "skep.scale.redis.url": "redis://queue:6379",
+  "skep.scale.redis.target": "50",
+});
+
+function needsRedis(spec: ServiceSpec): string | undefined {
+  return lacks(spec, QUEUE_LABEL.name) === undefined ? needs()(spec) : needsKey(spec);
+}
+
+function withoutAddress(text: string): string | Unclear {
+  return /^rediss?:\/\//i.test(text)
+    ? { problem: "the address goes in skep.scale.redis.url" }
+    : text;
+}
+
+export const QUEUE_LABEL: Label<readonly Queue[]> = {
+  name: "skep.scale.queue",
+  level: 8,
+  otherWords: ["scalequeues", ...LIBRARIES.map((library) => `scale${library}`)],
+  expected:
+    `up to ${MAX_QUEUES} queues with commas between them, like bullmq:mail, sidekiq:default, ` +
+    "celery:celery or rq:default",
+  examples: ["bullmq:mail", "sidekiq:default,sidekiq:mailers"],
+  parse: parseQueues,
+  respell: (text) =>
+    withoutAddress(
+      text.replace(/(?<=^|,)\s*\w+\s*:\s*/g, (start) => start.replace(/\s/g, "").toLowerCase()),
+    ),
+  misplaced: needsServer,
+  about:
+    "The replicas follow the jobs of these [queues](../guides/autoscaling.md#job-queues) of BullMQ, Sidekiq, Celery or RQ.",
+};
+
+function parseQueues(text: string): readonly Queue[] | undefined {
+  const items = [...new Set(text.split(",").map((item) => item.trim()))];
+  if (items.length > MAX_QUEUES || text.length > MAX_TEXT_CHARACTERS) return undefined;
+  const queues = items.flatMap((item) => {
+    const library = LIBRARIES.find((one) => item.startsWith(`${one}:`));
+    const name = item.slice(`${library}:`.length);
+    // BullMQ refuses a name with a colon, so such a text is a key or has a prefix.
+    const isName = name !== "" && !(library === "bullmq" && name.includes(":"));
+    return library !== undefined && isName ? [{ library, name }] : [];
+  });
+  return queues.length === items.length ? queues : undefined;
+}
+
+export const QUEUE_PREFIX_LABEL: Label<string> = {
+  name: "skep.scale.queue.prefix",
+  level: 8,
+  ...texts("the prefix that the application gives its library", "shop"),
+  misplaced: needs({ [QUEUE_LABEL.name]: "bullmq:mail" }),
+  about: "The queues' keys have this prefix, in place of the library's default.",
+};
 
 export const REDIS_LABEL: Label<string> = {
   name: "skep.scale.redis",
-  ...texts("the key of a list or a stream", "jobs"),
+  ...texts("the keys of lists, sorted sets or streams", "jobs"),
   respell: (text) =>
-    /^rediss?:\/\//i.test(text) ? { problem: "the address goes in skep.scale.redis.url" } : text,
-  misplaced: needs({
-    "skep.scale.redis.url": "redis://queue:6379",
-    "skep.scale.redis.target": "50",
-  }),
+    text !== "" && keysIn(text).length === 0
+      ? { problem: "expected a key, like jobs" }
+      : withoutAddress(text),
+  misplaced: needsServer,
   about:
-    "The replicas follow the backlog of this [list or stream](../guides/autoscaling.md#redis).",
+    "The replicas follow the backlog of these [lists, sorted sets or streams](../guides/autoscaling.md#redis).",
 };
 
 export const REDIS_URL_LABEL: Label<ServerUrl> = {
   name: "skep.scale.redis.url",
+  otherWords: ["scalequeueurl"],
   ...serverUrls({
     plain: "redis",
     ports: [6379, 6379],
@@ -85,11 +141,12 @@ export const REDIS_URL_LABEL: Label<ServerUrl> = {
     secretLabel: REDIS_SECRET.name,
   }),
   misplaced: needsRedis,
-  about: "This Redis server has the key. Its host may be a service.",
+  about: "This Redis server has the queues or the keys. Its host may be a service.",
 };
 
 export const REDIS_TARGET_LABEL: Label<number> = {
   name: "skep.scale.redis.target",
+  otherWords: ["scalequeuetarget"],
   ...PER_TASK,
   misplaced: needsRedis,
   about: "Each task should have this many entries of the backlog.",
@@ -98,12 +155,13 @@ export const REDIS_TARGET_LABEL: Label<number> = {
 export const REDIS_GROUP_LABEL: Label<string> = {
   name: "skep.scale.redis.group",
   ...texts("the name of a stream's consumer group", "workers"),
-  misplaced: needsRedis,
+  misplaced: needsKey,
   about: "Only this consumer group counts. The default is the group with the largest backlog.",
 };
 
 export const REDIS_SECRET_LABEL: Label<string> = {
   ...REDIS_SECRET,
+  otherWords: ["scalequeuesecret"],
   misplaced: needsRedis,
   about: "This secret holds the password for Redis.",
 };
@@ -168,6 +226,8 @@ export const SCALE_LABELS: readonly Label[] = [
   CPU_LABEL,
   MEMORY_LABEL,
   REQUESTS_LABEL,
+  QUEUE_LABEL,
+  QUEUE_PREFIX_LABEL,
   REDIS_LABEL,
   REDIS_URL_LABEL,
   REDIS_TARGET_LABEL,

@@ -65,11 +65,22 @@ function readPolicy(spec: ServiceSpec, range: Range): Policy {
 
 function redisQuery(spec: ServiceSpec): Query | undefined {
   const key = labelOf(spec, labels.REDIS_LABEL);
+  const prefix = labelOf(spec, labels.QUEUE_PREFIX_LABEL);
+  const queues = labelOf(spec, labels.QUEUE_LABEL)?.map((queue) => ({
+    ...queue,
+    ...(prefix !== undefined && { prefix }),
+  }));
   const url = labelOf(spec, labels.REDIS_URL_LABEL);
   const target = labelOf(spec, labels.REDIS_TARGET_LABEL);
   const group = labelOf(spec, labels.REDIS_GROUP_LABEL);
-  if (key === undefined || url === undefined || target === undefined) return undefined;
-  const question = { signal: "redis", url, key, ...(group !== undefined && { group }) } as const;
+  if ((key ?? queues) === undefined || url === undefined || target === undefined) return undefined;
+  const question = {
+    signal: "redis",
+    url,
+    ...(key !== undefined && { key }),
+    ...(group !== undefined && { group }),
+    ...(queues && { queues }),
+  } as const;
   return { question, target, secret: labelOf(spec, labels.REDIS_SECRET_LABEL) };
 }
 

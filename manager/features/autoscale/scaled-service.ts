@@ -91,7 +91,8 @@ export class ScaledService {
 }
 
 function readingOf({ question: { signal }, target }: Query, answer: Answer): Reading {
-  return { signal, target, ...("value" in answer ? { total: answer.value } : answer) };
+  if ("problem" in answer) return { signal, target, problem: answer.problem };
+  return { signal, target, total: answer.value, isActive: answer.isActive === true };
 }
 
 /** A paused update counts too: it may be a canary, or half of the tasks may be broken. */

@@ -120,6 +120,20 @@ describe("refuses", () => {
     [{ ...REDIS, "skep.scale.redis.url": "http://queue" }, {}, "like redis://queue:6379/0"],
     [{ ...REDIS, "skep.scale.redis.url": "redis://queue:70000" }, {}, "like redis://queue:6379/0"],
     [{ ...REDIS, "skep.scale.redis.secret": "pw" }, {}, "expected a secret that exists"],
+    [{ ...REDIS, "skep.scale.redis": " , " }, {}, "expected a key"],
+    [{ ...REDIS, "skep.scale.queue": "mail" }, {}, "like bullmq:mail"],
+    [{ ...REDIS, "skep.scale.queue": "rq:a,resque:b" }, {}, "like bullmq:mail"],
+    [{ ...REDIS, "skep.scale.queue": "bullmq:mail:wait" }, {}, "like bullmq:mail"],
+    [
+      { ...REDIS, "skep.scale.queue.prefix": "shop" },
+      {},
+      "expected the label skep.scale.queue too",
+    ],
+    [
+      { "skep.scale": "0..3", "skep.scale.queue": "rq:a" },
+      {},
+      "like skep.scale.redis.url=redis://",
+    ],
     [SCALED, { Mode: { Global: {} } }, "a global service has one task on each node"],
     [SCALED, { Mode: { ReplicatedJob: {} } }, "a job runs to its end"],
     [SCALED, mounting("data"), "volume data has its home on one node"],
@@ -173,6 +187,33 @@ test("labels are read as people type them", async () => {
     usage: [{ target: 0.35 }, { target: 1.5 * 2 ** 30 }],
     queries: [{ question: { url: { host: "queue", port: 6380 } } }],
   });
+});
+
+test("queues need no key, and share their prefix", async () => {
+  const { create, stored } = await cluster();
+  const { "skep.scale.redis": _, ...server } = REDIS;
+  const queues = { "skep.scale.queue": "BullMQ: mail, rq:a:B", "skep.scale.queue.prefix": "shop" };
+  await create(web({ ...server, ...queues }));
+  expect(policyOf(stored().spec)?.queries[0]?.question.queues).toEqual([
+    { library: "bullmq", name: "mail", prefix: "shop" },
+    { library: "rq", name: "a:B", prefix: "shop" },
+  ]);
+});
+
+test.each([
+  ["bull:mail:prioritized", "skep.scale.queue=bullmq:mail"],
+  ["jobs,{shop}:mail:wait", "skep.scale.queue=bullmq:mail and skep.scale.queue.prefix={shop}"],
+  ["queue:default", "skep.scale.queue=sidekiq:default"],
+  ["celery", "skep.scale.queue=celery:celery"],
+  ["rq:queue:active", "skep.scale.queue=rq:active"],
+])("the request that sets the key %s gets a hint at %s", async (key, hint) => {
+  const { create, update } = await cluster();
+  await create(web(REDIS));
+  const labels = { ...REDIS, "skep.scale.redis": key };
+  expect((await update(web(labels))).map((text) => text.split("replace it with ")[1])).toEqual([
+    hint,
+  ]);
+  expect(await update(web(labels, {}, "web:2"))).toEqual([]);
 });
 
 test.each<[ServiceSpec, number]>([

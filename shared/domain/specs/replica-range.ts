@@ -96,15 +96,15 @@ function whyNotScalable({ Mode = {}, Labels = {} }: ServiceSpec): string | undef
     return "a job runs to its end: expected the mode replicated";
   }
   const { name } = RANGE_LABEL;
-  const has = (signal: SignalName): boolean => Labels[`${name}.${signal}`] !== undefined;
+  const has = (signal: SignalName | "queue"): boolean => Labels[`${name}.${signal}`] !== undefined;
   const { min = 1, max = 1 } = parseRange(Labels[name] ?? "") ?? {};
   const isRouted = Labels[HTTP_LABEL.name] !== undefined;
-  if (min === 0 && !isRouted && !has("redis")) {
+  if (min === 0 && !isRouted && !has("redis") && !has("queue")) {
     return (
-      `nothing would wake the service at 0 replicas: expected the label ${HTTP_LABEL.name} or ` +
-      `${name}.redis too, or the range 1..${max}`
+      `nothing would wake the service at 0 replicas: expected the label ${HTTP_LABEL.name}, ` +
+      `${name}.queue or ${name}.redis too, or the range 1..${max}`
     );
   }
-  if (SIGNALS.some(has) || (min === 0 && max === 1)) return undefined;
-  return `expected a signal too, like ${name}.cpu=70%, or .memory, .requests, .redis or .promql`;
+  if (SIGNALS.some(has) || has("queue") || (min === 0 && max === 1)) return undefined;
+  return `expected a signal too, like ${name}.cpu=70%, or .memory, .requests, .queue, .redis or .promql`;
 }

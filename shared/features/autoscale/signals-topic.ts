@@ -5,6 +5,7 @@
 
 import type { Topic } from "../../domain/topic.ts";
 import {
+  boolean,
   conform,
   integer,
   list,
@@ -17,6 +18,7 @@ import {
 } from "../../util/document.ts";
 import type { ServiceId, TaskId } from "../../util/ids.ts";
 import { plainLine } from "../../util/plain-text.ts";
+import type { Queue } from "./queues.ts";
 import type { ServerUrl } from "./server-url.ts";
 
 interface ServerQuestion {
@@ -26,8 +28,10 @@ interface ServerQuestion {
 
 export interface RedisQuestion extends ServerQuestion {
   readonly signal: "redis";
-  readonly key: string;
+  /** One key or several, as `keysIn` reads them. */
+  readonly key?: string;
   readonly group?: string;
+  readonly queues?: readonly Queue[];
 }
 
 export interface PromqlQuestion extends ServerQuestion {
@@ -37,7 +41,13 @@ export interface PromqlQuestion extends ServerQuestion {
 
 export type Question = RedisQuestion | PromqlQuestion;
 
-export type Answer = { readonly value: number } | { readonly problem: string };
+export interface Load {
+  readonly value: number;
+  /** True if there may be work that `value` does not show. It asks for one replica. */
+  readonly isActive?: true;
+}
+
+export type Answer = Load | { readonly problem: string };
 
 export interface UsageOrder {
   readonly kind: "usage";
@@ -78,7 +88,7 @@ const USAGE = object({ round: ROUND, tasks: map(list(number)) });
 const ANSWER = object({
   round: ROUND,
   id: string,
-  answer: object({ value: number, problem: string }),
+  answer: object({ value: number, isActive: boolean, problem: string }),
 });
 
 function parseValue(field: string, value: number | undefined): number {
@@ -99,10 +109,11 @@ function parseReport(document: unknown, key: string): SignalReport {
     }
     return { kind: "usage", round, tasks: Object.fromEntries(entries) };
   }
-  const { round = 0, id = "", answer: { value, problem } = {} } = conform(document, ANSWER, "");
+  const { round = 0, id = "", answer: given = {} } = conform(document, ANSWER, "");
+  const { value, isActive, problem } = given;
   const answer =
     problem === undefined
-      ? { value: parseValue("answer.value", value) }
+      ? { value: parseValue("answer.value", value), ...(isActive && { isActive }) }
       : { problem: plainLine(problem, MAX_PROBLEM_CHARACTERS) };
   return { kind: "answer", round, id: id.slice(0, 64), answer };
 }

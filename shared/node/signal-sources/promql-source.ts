@@ -15,7 +15,7 @@ export function openPromql(question: PromqlQuestion, endpoint: HostPort): Source
       const response = await post(question, endpoint, signal);
       const tooLong = (): Error => new Error("the answer is too long: expected one number");
       const answer = await readBytes(response, { maxBytes: MAX_ANSWER_BYTES, tooLong });
-      return valueIn(response.statusCode ?? 0, answer.toString());
+      return { value: valueIn(response.statusCode ?? 0, answer.toString()) };
     },
     close: () => {},
   };

@@ -64,9 +64,9 @@ export class QuestionsLoop<Order extends Asked> {
     const askOnce = async (inTime: AbortSignal): Promise<Answer> => {
       try {
         source ??= await openSource(order.question, await locate(order, inTime));
-        const value = await source.ask(inTime);
-        if (value >= 0 && value <= MAX_VALUE) return { value };
-        throw new Error(`the result is ${value}: expected a finite number of at least 0`);
+        const load = await source.ask(inTime, clock.now());
+        if (load.value >= 0 && load.value <= MAX_VALUE) return load;
+        throw new Error(`the result is ${load.value}: expected a finite number of at least 0`);
       } catch (error) {
         source?.close();
         source = undefined;

@@ -1,19 +1,21 @@
-/** Asks a Redis server for the backlog of a list or a stream. */
+/** Asks a Redis server for the backlog of keys and of job queues. */
 import { isIP } from "node:net";
 import { Redis } from "ioredis";
-import type { RedisQuestion } from "../../features/autoscale/signals-topic.ts";
+import { keysIn } from "../../features/autoscale/queues.ts";
+import type { Load, RedisQuestion } from "../../features/autoscale/signals-topic.ts";
+import type { Instant } from "../../util/clock.ts";
 import type { HostPort } from "../../util/host-port.ts";
 import { untilAborted } from "../until-aborted.ts";
+import { backlogOfQueues } from "./queue-backlog.ts";
+import { type Call, fieldsOf, listIn } from "./redis-replies.ts";
 import { MAX_ANSWER_BYTES, type Source } from "./source.ts";
 
 /** Where Redis does not know a group's lag, the entries are read and counted, up to this many. */
 const MAX_COUNTED = 1_000;
 const PAGE = 50;
 
-type Call = (command: string, ...args: readonly (string | number)[]) => Promise<unknown>;
-
 export function openRedis(question: RedisQuestion, endpoint: HostPort): Source {
-  const { url, password } = question;
+  const { url, password, key = "", group, queues = [] } = question;
   const redis = new Redis({
     ...endpoint,
     ...(url.isTls && { tls: isIP(url.host) === 0 ? { servername: url.host } : {} }),
@@ -47,24 +49,30 @@ export function openRedis(question: RedisQuestion, endpoint: HostPort): Source {
     else if (password !== undefined) await call("AUTH", password);
     if (Number(url.path.slice(1)) > 0) await call("SELECT", url.path.slice(1));
   };
-  const ask = async (): Promise<number> => {
+  const ask = async (now: Instant): Promise<Load> => {
     if (redis.status === "wait") await connect();
     if (redis.status === "end") throw new Error("the server has closed the connection");
-    return backlogOf(call, question);
+    const load = await backlogOfQueues(call, queues, now);
+    let { value } = load;
+    for (const one of keysIn(key)) value += await backlogOf(call, one, group);
+    return { ...load, value };
   };
   return {
-    ask: (signal) =>
-      untilAborted(ask(), signal).catch((error: unknown) => Promise.reject(failure ?? error)),
+    ask: (signal, now) =>
+      untilAborted(ask(now), signal).catch((error: unknown) => Promise.reject(failure ?? error)),
     close: () => redis.disconnect(),
   };
 }
 
-async function backlogOf(call: Call, { key, group }: RedisQuestion): Promise<number> {
+async function backlogOf(call: Call, key: string, group: string | undefined): Promise<number> {
   const type = await call("TYPE", key);
   // Redis removes a list with its last entry.
   if (type === "none") return 0;
   if (type === "list") return Number(await call("LLEN", key));
-  if (type !== "stream") throw new Error(`${key} is a ${type}: expected a list or a stream`);
+  if (type === "zset") return Number(await call("ZCARD", key));
+  if (type !== "stream") {
+    throw new Error(`${key} is a ${type}: expected a list, a sorted set or a stream`);
+  }
   const all = listIn(await call("XINFO", "GROUPS", key)).map(fieldsOf);
   const groups = all.filter((one) => group === undefined || one.get("name") === group);
   // The first worker may have to start before its group exists.
@@ -95,15 +103,4 @@ async function countAfter(call: Call, key: string, id: string): Promise<number> 
     last = String(listIn(entries.at(-1))[0]);
   }
   return count;
-}
-
-function listIn(reply: unknown): readonly unknown[] {
-  if (Array.isArray(reply)) return reply;
-  throw new Error("the answer is not from Redis: check the address");
-}
-
-/** Reads a reply of alternating names and values. */
-function fieldsOf(reply: unknown): ReadonlyMap<unknown, unknown> {
-  const items = listIn(reply);
-  return new Map(items.flatMap((name, at) => (at % 2 === 0 ? [[name, items[at + 1]]] : [])));
 }

@@ -1,8 +1,11 @@
 /** A server that answers one question of a load signal, again and again. */
 
+import type { Load } from "../../features/autoscale/signals-topic.ts";
+import type { Instant } from "../../util/clock.ts";
+
 export interface Source {
   /** Rejects with an error whose message is for the service's user. */
-  ask(signal: AbortSignal): Promise<number>;
+  ask(signal: AbortSignal, now: Instant): Promise<Load>;
   close(): void;
 }
 

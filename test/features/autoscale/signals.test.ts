@@ -219,6 +219,23 @@ describe("a server on an overlay", () => {
     expect(cluster.counts).toEqual([1, 0]);
   });
 
+  test("wakes one worker for a job in a set that queues share", async () => {
+    const cluster = await withQueue({ "skep.scale.queue": "sidekiq:default" });
+    const queues = [{ library: "sidekiq", name: "default" }];
+    expect(cluster.questions()).toMatchObject([[expect.anything(), { question: { queues } }]]);
+    cluster.answer = { value: 0, isActive: true };
+    await cluster.run(60);
+    expect(cluster.counts).toEqual([1, 0, 1]);
+    cluster.answer = { value: 0 };
+    await cluster.run(30);
+    expect(cluster.counts).toEqual([1, 0, 1, 0]);
+  });
+
+  test("with a key of a library says that the sleeping service may miss jobs", async () => {
+    const cluster = await withQueue({ "skep.scale.redis": "bull:mail:wait" });
+    expect(cluster.report().Decision).toContain("replace it with skep.scale.queue=bullmq:mail");
+  });
+
   test("wakes the workers, and keeps them while it fails or is gone", async () => {
     const cluster = await withQueue();
     cluster.answer = { value: 75 };

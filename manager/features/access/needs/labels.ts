@@ -180,6 +180,8 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   scalePromqlSecret: namesSecret(PROMQL_SECRET_LABEL, "secret"),
   scalePromqlTarget: FREE,
   scalePromqlUrl: signal(PROMQL_URL_LABEL),
+  scaleQueue: FREE,
+  scaleQueuePrefix: FREE,
   scaleRedis: FREE,
   scaleRedisGroup: FREE,
   scaleRedisSecret: namesSecret(REDIS_SECRET_LABEL, "secret"),
