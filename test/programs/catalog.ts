@@ -91,6 +91,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/autoscale/scenario.ts",
       "lets each signal scale a service under real load, down to zero",
     ],
+    queues: [
+      "features/autoscale/queues/scenario.ts",
+      "gives jobs of every kind to sleeping workers of BullMQ, Sidekiq, Celery and RQ",
+    ],
     problems: [
       "features/problems/scenario.ts",
       "stages troubles that the page, `skep status` and a webhook must explain",

@@ -43,7 +43,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   audit: { onHosts: "skep audit", tests: e2e("teams") },
   autoscale: {
     onHosts: "skep.scale",
-    scenarios: ["autoscale"],
+    scenarios: ["autoscale", "queues"],
     tests: [...sim("autoscale", "demand"), ...conformance("signal-sources/redis")],
   },
   "backup-places": {

@@ -53,6 +53,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     teams: { args: [], minutes: 8 },
     "team-sequences": { args: [], minutes: 6 },
     autoscale: { args: [], minutes: 5 },
+    queues: { args: [], minutes: 6 },
     problems: { args: [], minutes: 35 },
     evidence: { args: [...seeded, "--keep-going"], minutes: 40 },
     logs: { args: [], minutes: 5 },

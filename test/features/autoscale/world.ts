@@ -29,11 +29,12 @@ export function scaling(labels: Readonly<Record<string, string>>): readonly stri
 
 export class ScaleWorld {
   readonly hosts: Hosts;
+  /** Absent where no site is visited. */
   readonly visitor: Visitor;
   /** Commands go to this manager, which is an edge too. */
   manager: Host;
 
-  constructor(hosts: Hosts, visitor: Visitor) {
+  constructor(hosts: Hosts, visitor?: Visitor) {
     this.hosts = hosts;
     this.visitor = visitor;
     this.manager = hosts.first;
