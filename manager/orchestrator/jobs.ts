@@ -8,7 +8,7 @@ import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isHeld, servedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { isScheduled } from "../features/cron/labels.ts";
-import { currentRun, scheduleOf } from "../features/cron/schedule.ts";
+import { currentRun, hasTimedOut, scheduleOf } from "../features/cron/schedule.ts";
 import { isStopping, planSchedule } from "../features/cron/scheduled-job.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
@@ -28,7 +28,8 @@ export function planJob(plan: Plan, service: Service, touched: Touched): void {
   const schedule = isScheduled(service.spec)
     ? (service.schedule ?? scheduleOf(service, plan.context.now))
     : undefined;
-  const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;
+  const isOver = hasTimedOut(schedule);
+  const isCurrent = (task: Task): boolean => !isOver && task.jobIteration === service.jobIteration;
   const { view } = plan;
   const isDeferred = schedule === undefined && planEarlierRun(plan, service);
   const slots = view.awaitsTasks ? [...view.slots.values()] : touched.slots;

@@ -13,6 +13,7 @@ import { hasUnseenExit, INTERRUPTED } from "../../shared/domain/tasks/interrupte
 import { cached } from "../../shared/util/cached.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { tally } from "../../shared/util/tally.ts";
+import { hasTimedOut } from "../features/cron/schedule.ts";
 import { changeSince, isDirty } from "./dirty.ts";
 import {
   isPaused,
@@ -95,6 +96,7 @@ export class ServiceView {
       before === undefined ||
       isReleased ||
       hasPaused ||
+      hasTimedOut(before?.schedule) !== hasTimedOut(service?.schedule) ||
       !isSame("stoppedMs") ||
       !isSame("specVersion") ||
       !isSame("jobIteration")

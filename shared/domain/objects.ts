@@ -84,7 +84,15 @@ export type CanaryPhase =
   | "promoted";
 /** A run that was `skipped` or `missed` did not start. A `lost` one's machine went away. */
 export type RunResult =
-  "running" | "complete" | "failed" | "lost" | "replaced" | "stopped" | "skipped" | "missed";
+  | "running"
+  | "complete"
+  | "failed"
+  | "lost"
+  | "timed-out"
+  | "replaced"
+  | "stopped"
+  | "skipped"
+  | "missed";
 /** What a login may do. The later ones may do more. */
 export const ACCESS_ROLES = ["read", "deploy", "admin"] as const;
 export type AccessRole = (typeof ACCESS_ROLES)[number];

@@ -5,14 +5,20 @@ import { refuse, show } from "../../../shared/util/document.ts";
 import type { EventAttributes } from "../../api/event.ts";
 import type { ManagerFeature, ServiceWrite } from "../../api/feature.ts";
 import { SCHEDULE_ACTIONS } from "./actions.ts";
-import { CRON_LABEL, OVERLAP_LABEL, TIMEZONE_LABEL, WINDOW_LABEL } from "./labels.ts";
+import {
+  CRON_LABEL,
+  OVERLAP_LABEL,
+  TIMEOUT_LABEL,
+  TIMEZONE_LABEL,
+  WINDOW_LABEL,
+} from "./labels.ts";
 import { ScheduleMetrics } from "./metrics.ts";
 import { SCHEDULE_ROUTES } from "./routes.ts";
 import { changedRuns, hasSameTimes } from "./schedule.ts";
 import { scheduleWarnings } from "./schedule-warnings.ts";
 
 export const CRON: ManagerFeature = {
-  labels: [CRON_LABEL, TIMEZONE_LABEL, OVERLAP_LABEL, WINDOW_LABEL],
+  labels: [CRON_LABEL, TIMEZONE_LABEL, OVERLAP_LABEL, WINDOW_LABEL, TIMEOUT_LABEL],
   check: (_tx, spec, stored, now) => scheduleWarnings(spec, stored, now),
   admit: (_tx, write) => requireNextRun(write),
   routes: SCHEDULE_ROUTES,

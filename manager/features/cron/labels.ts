@@ -66,6 +66,15 @@ export const WINDOW_LABEL: Label<number> = {
   about: "A run may start that late. The default is `1h`.",
 };
 
+export const TIMEOUT_LABEL: Label<number> = {
+  name: "skep.cron.timeout",
+  level: 8,
+  otherWords: ["crondeadline", "cronlimit", "cronmaxruntime"],
+  ...DURATION,
+  misplaced: needsScheduledJob,
+  about: "A run that takes longer is stopped, and counts as failed. By default there is no limit.",
+};
+
 /** True for a job that runs as its schedule says, and not when its spec changes. */
 export function isScheduled(spec: ServiceSpec): boolean {
   return labelOf(spec, CRON_LABEL) !== undefined;

@@ -14,6 +14,7 @@ const NO_RUNS: Readonly<Record<Ended, number>> = {
   complete: 0,
   failed: 0,
   lost: 0,
+  "timed-out": 0,
   replaced: 0,
   stopped: 0,
   skipped: 0,

@@ -18,6 +18,10 @@ const DEFAULT_WINDOW_MS = 3_600_000;
  * that lies further ahead is from a leader whose clock was wrong, and must not delay the schedule.
  */
 const WRONG_CLOCK_MS = 3_600_000;
+/** A run is too long at this multiple of the longest earlier run, plus this time for a slow start. */
+const TOO_LONG = { factor: 3, marginMs: 30_000 };
+/** Without an earlier run to compare with, a run is too long once it has blocked so many ticks. */
+const MAX_BLOCKED_TICKS = 3;
 
 export interface ScheduleRules {
   readonly expression: string;
@@ -84,6 +88,47 @@ export function currentRun(schedule: JobSchedule): JobRun | undefined {
   return schedule.runs.find(({ result }) => result === "running");
 }
 
+/** The tasks of a run that has timed out must stop, and get no replacement. */
+export function hasTimedOut(schedule: JobSchedule | undefined): boolean {
+  return (
+    schedule?.runs.findLast(({ startedMs }) => startedMs !== undefined)?.result === "timed-out"
+  );
+}
+
+export interface BlockingRun {
+  readonly startedMs: Instant;
+  /** Of the earlier runs that have succeeded. */
+  readonly longestMs: number | undefined;
+}
+
+/** Returns the current run if it is too long, and has kept another from starting. */
+export function blockingRun({ spec, schedule }: Service, now: Instant): BlockingRun | undefined {
+  const { startedMs } = (schedule && currentRun(schedule)) ?? {};
+  if (schedule === undefined || schedule.paused || startedMs === undefined) return undefined;
+  if (scheduleRulesOf(spec)?.overlap === "replace") return undefined;
+  const { runs, nextMs } = schedule;
+  const skipped = runs.filter(
+    ({ result, tickMs = 0 }) => result === "skipped" && tickMs >= startedMs,
+  );
+  // With `queue`, the ticks wait without a record.
+  const due =
+    nextMs !== undefined && nextMs <= now
+      ? timesOf(spec)
+          ?.last(MAX_BLOCKED_TICKS, now)
+          .filter((tick) => tick >= nextMs)
+      : [];
+  const blocked = skipped.length + (due?.length ?? 0);
+  const times = runs.flatMap((run) =>
+    run.result === "complete" ? (run.endedMs ?? 0) - (run.startedMs ?? 0) : [],
+  );
+  const longestMs = times.length === 0 ? undefined : Math.max(...times);
+  const isTooLong =
+    longestMs === undefined
+      ? blocked >= MAX_BLOCKED_TICKS
+      : blocked > 0 && now - startedMs > TOO_LONG.factor * longestMs + TOO_LONG.marginMs;
+  return isTooLong ? { startedMs, longestMs } : undefined;
+}
+
 /** Starts a run in place of the current one. */
 export function startedJob(
   service: Service,
@@ -107,7 +152,7 @@ export function startedJob(
 
 export function endedRun(
   schedule: JobSchedule,
-  result: "complete" | "failed" | "lost" | "replaced" | "stopped",
+  result: "complete" | "failed" | "lost" | "timed-out" | "replaced" | "stopped",
   endedMs: Instant,
 ): JobSchedule {
   const end = (run: JobRun): JobRun =>
@@ -162,8 +207,13 @@ function passedTick({ runs }: JobSchedule, tickMs: Instant): JobRun {
   return { tickMs, result: wasBusy ? "skipped" : "missed" };
 }
 
-/** Keeps the current run, however many ticks it has skipped. */
+/**
+ * However many ticks are skipped, keeps the last run that has started, and the last success, which
+ * shows how long a run takes.
+ */
 function lastRuns(runs: readonly JobRun[]): readonly JobRun[] {
   const excess = runs.length - KEPT_RUNS;
-  return runs.filter(({ result }, i) => i >= excess || result === "running");
+  const started = runs.findLast(({ startedMs }) => startedMs !== undefined);
+  const success = runs.findLast(({ result }) => result === "complete");
+  return runs.filter((run, i) => i >= excess || run === started || run === success);
 }

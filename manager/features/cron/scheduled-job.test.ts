@@ -8,6 +8,7 @@ const TICK_STEPS = 100;
 async function scheduled(more: ServiceSpec = {}, nodes = 2): Promise<ModelCluster> {
   const model = new ModelCluster();
   for (let i = 1; i <= nodes; i++) await model.addNode(`n${i}`);
+  await model.store.update((tx) => tx.raiseLevel());
   await model.start();
   await model.createService("j", {
     Name: "job",
@@ -76,6 +77,32 @@ test("a replaced run has stopped before the next one starts", async () => {
   await model.run(3 * TICK_STEPS);
   expect(resultsOf(model)).toEqual(["replaced", "replaced", "running"]);
   expect(most).toBe(2);
+});
+
+test("a run that exceeds its time limit is stopped, and the next one starts", async () => {
+  const model = await scheduled({ Labels: { "skep.cron.timeout": "13s" } });
+  const running = () => model.tasks("j").filter(({ status }) => status.state === "running");
+  model.fate = () => "running";
+  await model.run(1.7 * TICK_STEPS);
+  expect([resultsOf(model), running().length]).toEqual([["running", "skipped"], 2]);
+  await model.failOver();
+  await model.run(0.5 * TICK_STEPS);
+  expect([resultsOf(model), running().length]).toEqual([["timed-out", "skipped"], 0]);
+  expect(model.tasks("j")).toHaveLength(2);
+  model.fate = () => undefined;
+  await model.run(TICK_STEPS);
+  expect(resultsOf(model)).toEqual(["timed-out", "skipped", "complete"]);
+});
+
+test("a time limit holds for the run that is in progress when it is set", async () => {
+  const model = await scheduled();
+  model.fate = () => "running";
+  await model.run(TICK_STEPS);
+  const limit = { "skep.cron.timeout": "2s" };
+  await model.changeService("j", (spec) => ({ ...spec, Labels: { ...spec.Labels, ...limit } }));
+  await model.run(10);
+  expect(resultsOf(model)).toEqual(["timed-out"]);
+  expect(model.tasks("j").map(({ status }) => status.state)).toEqual(["shutdown", "shutdown"]);
 });
 
 test("a global job runs on every node, and its run is lost with one of them", async () => {

@@ -3,6 +3,7 @@
  * plan for the job, so that a run that has just ended never makes the next tick be skipped.
  */
 
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { isUnreachable, mustStop } from "../../../shared/domain/nodes/node-absence.ts";
 import type { JobRun, JobSchedule, Service, Task } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
@@ -10,6 +11,7 @@ import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { Plan } from "../../orchestrator/context.ts";
 import type { Slot } from "../../orchestrator/service-view.ts";
+import { TIMEOUT_LABEL } from "./labels.ts";
 import { currentRun, endedRun, planTick } from "./schedule.ts";
 
 export function planSchedule(plan: Plan, service: Service, schedule: JobSchedule): void {
@@ -20,8 +22,9 @@ export function planSchedule(plan: Plan, service: Service, schedule: JobSchedule
     return;
   }
   // If this plan still changes the run's tasks, those changes cause another plan.
-  if (currentRun(schedule) !== undefined && plan.groups.length === 0) {
-    const end = endOfRun(plan, service);
+  const run = currentRun(schedule);
+  if (run !== undefined && plan.groups.length === 0) {
+    const end = endOfRun(plan, service) ?? timeOut(plan, service, run);
     if (end !== undefined) {
       change({ ...service, schedule: endedRun(schedule, end.result, end.atMs) });
       return;
@@ -65,8 +68,18 @@ function foundRun(plan: Plan, service: Service, schedule: JobSchedule): JobSched
 }
 
 interface End {
-  readonly result: "complete" | "failed" | "lost";
+  readonly result: "complete" | "failed" | "lost" | "timed-out";
   readonly atMs: Instant;
+}
+
+/** The job's next plan stops the tasks. Before the limit, it asks for a plan at that time. */
+function timeOut(plan: Plan, { spec }: Service, { startedMs }: JobRun): End | undefined {
+  const limitMs = labelOf(spec, TIMEOUT_LABEL);
+  if (limitMs === undefined || startedMs === undefined) return undefined;
+  const { now } = plan.context;
+  if (now >= startedMs + limitMs) return { result: "timed-out", atMs: now };
+  plan.wake(startedMs + limitMs);
+  return undefined;
 }
 
 /** Returns undefined while the run goes on. */

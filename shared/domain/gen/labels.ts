@@ -22,6 +22,7 @@ export const LABELS = {
   copiedFolders: { name: "skep.copied-folders" },
   cron: { name: "skep.cron", otherWords: ["schedule","crontab","cronschedule","cronjob"] },
   cronOverlap: { name: "skep.cron.overlap" },
+  cronTimeout: { name: "skep.cron.timeout", otherWords: ["crondeadline","cronlimit","cronmaxruntime"] },
   cronTimezone: { name: "skep.cron.timezone", otherWords: ["crontz"] },
   cronWindow: { name: "skep.cron.window" },
   device: { name: "skep.device" },

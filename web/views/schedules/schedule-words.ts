@@ -65,6 +65,7 @@ const RESULTS: Readonly<Record<RunResult, Result>> = {
   complete: ["Succeeded", "good"],
   failed: ["Failed", "critical"],
   lost: ["Lost", "critical", "Its node went away"],
+  "timed-out": ["Timed out", "critical", "It took longer than its limit"],
   replaced: ["Replaced", "warning", "The next run began before it had ended"],
   stopped: ["Stopped", "idle", "Somebody stopped the job"],
   skipped: ["Skipped", "idle", "The run before it had not ended"],

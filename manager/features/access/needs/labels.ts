@@ -136,6 +136,7 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   copiedFolders: FREE,
   cron: FREE,
   cronOverlap: FREE,
+  cronTimeout: FREE,
   cronTimezone: FREE,
   cronWindow: FREE,
   device: throughFromLabels("--device"),

@@ -1,7 +1,6 @@
-import { sh } from "../../../../shared/util/command-line.ts";
 import { isJob, modeOf } from "../../../orchestrator/policy.ts";
 import { wasLockedOut } from "../../volumes/checks/lost-access.ts";
-import { causeOf, readLogs } from "./failure-cause.ts";
+import { causeOf } from "./failure-cause.ts";
 import type { Streak } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 
@@ -42,35 +41,4 @@ export function slowRecoveryTrouble(scene: ServiceScene): Trouble | undefined {
     return { ...cause, sinceMs, ...(hasCrashed && { says: ["has crashed", "have crashed"] }) };
   }
   return undefined;
-}
-
-const ENDS = ["complete", "failed", "lost", "missed"];
-
-/** The last run of a scheduled job did not succeed. A good run or a pause ends that. */
-export function scheduleTrouble(scene: ServiceScene): Trouble | undefined {
-  const { service, tasks, name } = scene;
-  if (service.schedule === undefined || service.schedule.paused) return undefined;
-  const runs = service.schedule.runs.filter(({ result }) => ENDS.includes(result));
-  const bad = runs.slice(runs.findLastIndex(({ result }) => result === "complete") + 1);
-  const [first, last] = [bad[0], bad.at(-1)];
-  if (first === undefined || last === undefined) return undefined;
-  const command = sh`skep cron run ${name}`;
-  const base = { kind: "failed-job", sinceMs: first.endedMs ?? first.tickMs ?? scene.now } as const;
-  if (last.result === "missed") {
-    const cause = "The cluster had no leader when the run was due, or its clock jumped.";
-    const next = { text: "Run it now, if it can't wait for its next time.", command };
-    return { ...base, says: ["has missed a run"], cause, next };
-  }
-  if (last.result === "lost") {
-    const cause = "The machine went away during the run, so the result is unknown.";
-    const next = { text: "Check what the run has done. If it is safe, run it again.", command };
-    return { ...base, says: ["has lost its last run"], cause, next };
-  }
-  const says = ["has failed its last run"] as const;
-  if (tasks.lastFailure === undefined) {
-    return { ...base, says, cause: "Its task failed.", next: readLogs(scene, "Read its log.") };
-  }
-  const { sharedKey: _, ...cause } = causeOf(scene, tasks.lastFailure);
-  const next = { text: "Fix the cause, then run it again.", command };
-  return { ...cause, ...base, says, next };
 }

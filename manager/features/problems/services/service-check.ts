@@ -8,6 +8,7 @@ import type { NodeId } from "../../../../shared/util/ids.ts";
 import { isJob } from "../../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../../volumes/policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "../../../volumes/ties.ts";
+import { currentRun } from "../../cron/schedule.ts";
 import { taskFacts } from "../verdicts/stored-facts.ts";
 import { nodesIn } from "../verdicts/verdicts.ts";
 import {
@@ -17,7 +18,8 @@ import {
   unseenExitTrouble,
 } from "./ended-tasks.ts";
 import { checkTrouble } from "./failing-check.ts";
-import { isLoop, loopTrouble, scheduleTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
+import { isLoop, loopTrouble, slowRecoveryTrouble } from "./failing-tasks.ts";
+import { blockingRunTrouble, scheduleTrouble } from "./scheduled-runs.ts";
 import { stalledTrouble } from "./stalled.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { stuckHoldTrouble, updateTrouble } from "./updates.ts";
@@ -64,12 +66,13 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
   // These are asked in every pass, so that they see all of a start, also beside a trouble that comes and goes.
   const asleep = failedWakeTrouble(scene);
   const start = stalledTrouble(scene);
-  const stalled = checkTrouble(scene) ?? start ?? asleep;
+  const stalled = checkTrouble(scene) ?? start ?? asleep ?? blockingRunTrouble(scene);
   const trouble =
     updateTrouble(scene, ofTasks ?? stalled) ?? ofTasks ?? stuckHoldTrouble(scene) ?? stalled;
   const isWell = tasks.absent.size === 0 && tasks.streaks.size === 0 && trouble === undefined;
-  // A traffic check becomes a trouble by time alone.
-  const isWatched = isWaiting(service) || scene.facts.serve !== undefined;
+  // A traffic check and a scheduled run become a trouble by time alone.
+  const hasRun = service.schedule !== undefined && currentRun(service.schedule) !== undefined;
+  const isWatched = isWaiting(service) || scene.facts.serve !== undefined || hasRun;
   if (isWell && !isWatched && !isShort(scene.replicas)) return undefined;
   const awaited = lostNodes.filter((id) => id !== undefined);
   const lostTo =
