@@ -33,10 +33,11 @@ import { earlierIn } from "../protections/earlier.ts";
 import { protectSpec } from "../protections/protect.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
-import { withSharing } from "../volumes/sharing.ts";
+import { sharingIn, withSharing } from "../volumes/sharing.ts";
 import { decidedOn } from "./decided-on.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
+import { warnOfLostCount, withFileCount, withKeptCount } from "./kept-count.ts";
 import { settleMountsOf } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
@@ -71,7 +72,8 @@ export function createService(
     ...protection.notes,
   ];
   const write = newService(id, spec, auth, now);
-  const asked = { service: write.service, stored: undefined, isRollback: false, now };
+  const noted = review.intent === "file" ? withFileCount(tx, write.service, given) : write.service;
+  const asked = { service: noted, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
   const inherited = inheritanceWarnings(tx, find(tx, "service", id));
@@ -104,7 +106,9 @@ export function updateService(
   const isOlder = request.versionIndex < (revision?.meta.versionIndex ?? 0);
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
   const overruled = overruleSpec(features, given, rollback ? undefined : service);
-  const chosen = rollback ? (service.previousSpec ?? spec) : overruled.spec;
+  const isFile = review.intent === "file";
+  const counted = isFile ? withKeptCount(overruled.spec, service, sharingIn(tx)) : overruled.spec;
+  const chosen = rollback ? (service.previousSpec ?? spec) : counted;
   const protection = protectSpec(earlierIn(tx, tx.changes()), chosen, service, review);
   const asked = rollback
     ? withPresentVolumes(protection.spec, service.spec)
@@ -121,6 +125,7 @@ export function updateService(
   const wanted = withSharing(tx, renewal.changes[0]?.spec ?? resolved, service);
   const warnings = [
     ...overruled.warnings.map((text) => review.alter({ name: spec.Name ?? "", text })),
+    ...(isFile ? warnOfLostCount(counted, service) : []),
     ...checkService(tx, wanted, service, features, now, views),
     ...protection.notes,
     ...(rollback ? rollbackWarnings(tx, protection.spec, service, features) : []),
@@ -138,7 +143,8 @@ export function updateService(
       )
     : changedService(service, wanted, auth, now);
   const write = withRoomInHistory(tx, withoutUndeployed(tx, changed));
-  const change = { service: write.service, stored: service, isRollback: rollback, now };
+  const noted = isFile ? withFileCount(tx, write.service, given) : write.service;
+  const change = { service: noted, stored: service, isRollback: rollback, now };
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));

@@ -978,6 +978,8 @@ export namespace skep {
 
             confined: string[];
 
+            fileReplicas?: (number|null);
+
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
@@ -1050,6 +1052,8 @@ export namespace skep {
                 owner?: (string|null);
 
                 confined?: (string[]|null);
+
+                fileReplicas?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -2855,6 +2855,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.confined = $util.emptyArray;
 
+            Service.prototype.fileReplicas = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2867,6 +2869,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Service.prototype, "_specSince", {
                 get: $util.oneOfGetter($oneOfFields = ["specSince"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Service.prototype, "_fileReplicas", {
+                get: $util.oneOfGetter($oneOfFields = ["fileReplicas"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -2945,6 +2953,8 @@ export const skep = $root.skep = (() => {
                 if (message.confined != null && message.confined.length)
                     for (let i = 0; i < message.confined.length; ++i)
                         writer.uint32(/* id 95, wireType 2 =*/762).string(message.confined[i]);
+                if (message.fileReplicas != null && $Object.hasOwnProperty.call(message, "fileReplicas"))
+                    writer.uint32(/* id 96, wireType 0 =*/768).uint64(message.fileReplicas);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3239,6 +3249,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.confined && message.confined.length))
                                 message.confined = [];
                             message.confined.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 96: {
+                            if (wireType !== 0)
+                                break;
+                            message.fileReplicas = reader.uint64();
+                            message._fileReplicas = "fileReplicas";
                             continue;
                         }
                     }

@@ -2,6 +2,7 @@
 
 import { Readable } from "node:stream";
 import { beforeAll, describe, expect, test } from "vitest";
+import { withFileCount } from "../../manager/control/kept-count.ts";
 import { noteCommand } from "../../manager/features/stacks/order.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import { storeClaims } from "../../manager/protections/claims.ts";
@@ -46,11 +47,16 @@ const DEPLOY = {
   prunes: false,
   source: { Folder: "shop", ComposeFiles: ["compose.yaml"], EnvFiles: [] },
 };
+const FILE = {
+  Labels: { "com.docker.stack.namespace": "shop" },
+  Mode: { Replicated: { Replicas: 3 } },
+};
 const TODAYS_CODE = {
   newRecord,
   noteCommand,
   storeClaims,
   withSharedHome,
+  withFileCount,
   pinned: (record) => ({ ...record, isPinned: true }),
   rotated: (secret) => ({ ...secret, isRotated: true }),
 };
@@ -68,7 +74,7 @@ function writeFacts(tx: WriteTx, code): void {
   });
   const spec = code.withSharedHome(db.spec, true);
   const shared = { ...db, spec, previousSpec: spec };
-  tx.create("service", shared);
+  tx.create("service", code.withFileCount(tx, shared, FILE));
   tx.create("specRevision", revision(shared));
   tx.create("stackVersion", { ...decodeStackVersion({ id: "shop@1" }), services: [{ spec }] });
   tx.create("mountRecord", code.newRecord(db, storagesOf(db)[0]));
@@ -154,7 +160,8 @@ describe.skipIf(releaseUnavailable(LAST_RELEASE))(`a manager of ${LAST_RELEASE}`
     const itself = new ReleasedStore({ labels: [], clock });
     itself.attach(new LoopbackConsensus(itself));
     const rotated = (key) => ({ ...key, spec: old.markedAsRotated(key.spec) });
-    await itself.update((tx) => writeFacts(tx, { ...old, rotated }));
+    const withFileCount = (_tx, service) => service;
+    await itself.update((tx) => writeFacts(tx, { ...old, rotated, withFileCount }));
 
     expect(withoutMeta(released)).toHaveLength(8);
     expect(withoutMeta(released)).toEqual(withoutMeta(itself));

@@ -39,9 +39,7 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
     if (asked !== undefined || count === writtenReplicas(spec)) return undefined;
     // At zero, nothing would start a task again.
     if (count === 0) return undefined;
-    const warning =
-      `${FIELD}: the service keeps its ${count} replicas without ${RANGE_LABEL.name}. ` +
-      "Write the number into its file, or the next deploy sets it to 1";
+    const warning = `${FIELD}: the service keeps its ${count} replicas without ${RANGE_LABEL.name}`;
     return { spec: withReplicas(spec, count), warnings: [warning] };
   }
   const written = writtenReplicas(stored.spec);

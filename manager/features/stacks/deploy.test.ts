@@ -194,7 +194,7 @@ describe("a later deploy", () => {
     expect(shop.index()).toBe(before);
   });
 
-  test("without replicas brings a scaled service back to one, as Swarm and Compose do", async () => {
+  test("without replicas starts a service that was scaled to zero", async () => {
     const shop = await shopForTest();
     await shop.deploy(SHOP);
     await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(0) }));

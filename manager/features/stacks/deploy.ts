@@ -19,6 +19,7 @@ import { timestamp } from "../../api/json.ts";
 import { CHECKED_VARIABLES } from "../../control/emptied-credentials.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
+import { warnOfLostCount, withFileCount, withKeptCount } from "../../control/kept-count.ts";
 import { GUARDED_TAGS } from "../../control/moved-tag.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
@@ -158,6 +159,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const version = finishWrite(write, history, files, cause, { commit, isDirty, variables });
   acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
+  noteFileCounts(write, asked);
   const Started = startStopped(write, wanted);
   awaitSteps(write, attempts, deploy.endsSteps);
   const result = { ...outcome.result(version), ...images, ...(Started.length > 0 && { Started }) };
@@ -180,6 +182,14 @@ export function sharingOf(
 function checkUnchanged({ tx, outcome, features }: StackWrite, service: Service): void {
   const warnings = features.flatMap((feature) => feature.checkUnchanged?.(tx, service) ?? []);
   outcome.warn("service", nameOf(service), warnings);
+}
+
+function noteFileCounts({ tx }: StackWrite, wanted: readonly WantedService[]): void {
+  for (const { spec, file = {} } of wanted) {
+    const [service] = tx.by("service", "name", nameKey(spec.Name));
+    const noted = service && withFileCount(tx, service, file);
+    if (noted !== undefined && noted !== service) put(tx, noted);
+  }
 }
 
 /** As `docker compose up` does. Returns their names. */
@@ -221,7 +231,9 @@ export function wantedService(
   }
   // Which volumes the service keeps depends on its number of replicas.
   const sharing = sharingOf(write, deploy, []);
-  const scaled = withLaterScaling(write, deploy, stored, overruled.spec, sharing);
+  const counted = withKeptCount(overruled.spec, stored, sharing);
+  const scaled = withLaterScaling(write, deploy, stored, counted, sharing);
+  outcome.warn("service", name, warnOfLostCount(scaled, stored));
   const renews = deploy.anonymousVolumes === "renew";
   // The features would carry the volumes over that a renewal leaves.
   const before = stored && (renews ? withMounts(stored.spec, []) : stored.spec);
@@ -229,11 +241,11 @@ export function wantedService(
   if (stored !== undefined) checkUpdate(stored.spec, complete);
   const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
   const login = deploy.logins.get(name) ?? stored?.registryAuth;
-  if (deploy.anonymousVolumes === undefined) return [{ spec, stored, login }];
+  if (deploy.anonymousVolumes === undefined) return [{ spec, stored, login, file: given }];
   const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
   const seen = deploy.seen.get(name) ?? {};
   const kept = keepVolumes(tx, { spec, stored, seen, unused, renewal });
-  return [{ ...kept, login, isAdopted: kept.stored !== stored }];
+  return [{ ...kept, login, file: given, isAdopted: kept.stored !== stored }];
 }
 
 function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {

@@ -141,6 +141,7 @@ describe("a slow deploy and a change of single objects", () => {
   const fix = update((spec) => ({ ...spec, Labels: { ...spec.Labels, fix: "1" } }));
   const pause = post("/skep/v1/services/shop_web/pause-update", {});
   const scale = (count: number) => update((spec) => ({ ...spec, ...replicas(count) }));
+  const single = (spec) => ({ ...spec, ...replicas(1) });
   const countIn = (shop) => shop.service("shop_web").spec.Mode?.Replicated?.Replicas ?? 1;
   const stop = post("/skep/v1/stop", { Services: ["shop_web"] });
   const setKey = async (shop) => {
@@ -202,16 +203,18 @@ describe("a slow deploy and a change of single objects", () => {
 
   test.each([2, 3])("keeps a scaling with V=%d, but the next deploy does not", async (version) => {
     const { shop, slow } = await during(scale(3));
-    const { Warnings } = await slow(...stack(version));
+    const [services, ...rest] = stack(version);
+    const { Warnings } = await slow(services.map(single), ...rest);
     expect([shop.envOf("shop_web"), countIn(shop)]).toEqual([[`V=${version}`], 3]);
     expect(Warnings).toMatchObject([{ Message: expect.stringContaining("it keeps 3 replicas") }]);
-    await shop.up(...stack(version));
+    await shop.up(services.map(single), ...rest);
     expect(countIn(shop)).toBe(1);
   });
 
   test("does not give a new volume more writers than its file asks for", async () => {
     const { shop, slow } = await during(scale(3));
-    const withData = [app("web", { Mounts: [{ Type: "volume", Source: "data", Target: "/db" }] })];
+    const Mounts = [{ Type: "volume", Source: "data", Target: "/db" }];
+    const withData = [single(app("web", { Mounts }))];
     await expect(slow(withData)).rejects.toThrow("a change by ada that began later has scaled it");
     await shop.up(withData);
     expect(countIn(shop)).toBe(1);
@@ -220,7 +223,7 @@ describe("a slow deploy and a change of single objects", () => {
   test("does not let replicas with their own volumes write a single replica's", async () => {
     const shop = await orderedShop();
     const db = (Source: string) => [
-      app("web", { Mounts: [{ Type: "volume", Source, Target: "/db" }] }),
+      single(app("web", { Mounts: [{ Type: "volume", Source, Target: "/db" }] })),
     ];
     await shop.up(db("data-{{.Task.Slot}}"));
     const slow = await shop.begin();
@@ -234,7 +237,7 @@ describe("a slow deploy and a change of single objects", () => {
     const sharing = (Options?: object) => {
       const VolumeOptions = Options && { DriverConfig: { Name: "local", Options } };
       const Mounts = [{ Type: "volume", Source: "data", Target: "/files", VolumeOptions }];
-      return [app("web", { Mounts }, { Labels: { "skep.volume": "shared" } })];
+      return [single(app("web", { Mounts }, { Labels: { "skep.volume": "shared" } }))];
     };
 
     test("keeps a scaling if all replicas get one new volume", async () => {

@@ -9,19 +9,17 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { writtenReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
-import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
-import { type Storage, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import type { Harm } from "../../../shared/node/judge.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
+import { addsWriters } from "../../control/kept-count.ts";
 import { clientName } from "../../control/service-writes.ts";
 import type { ChangeRule, Fact } from "../../judge/change.ts";
 import { isPaused } from "../../orchestrator/policy.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { allowsSeveralWriters } from "../../volumes/policy.ts";
 import type { Sharing } from "../../volumes/sharing.ts";
 import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
@@ -222,10 +220,7 @@ export function withLaterScaling(
   const [Name, kept, asked] = [nameOf(stored), writtenReplicas(scaled), writtenReplicas(spec)];
   const scaler = kept === asked ? undefined : askerOf(laterCommands(write, began), SCALE, Name);
   if (scaler === undefined) return spec;
-  // Replicas that may all write must also get the same data, and not each its node's own.
-  const isShared = (storage: Storage): boolean =>
-    allowsSeveralWriters(spec) && (isRemote(storage) || sharesHome(sharing(scaled, stored)));
-  if (asked <= 1 && kept > 1 && !newlyCommon(stored, spec).every(isShared)) {
+  if (asked <= 1 && kept > 1 && addsWriters(stored, scaled, sharing)) {
     const deed = `scaled it to ${kept} replicas, which would all write its new mount`;
     write.review.note(CONFLICTS, overtakenBy(scaler, Name, deed));
     return spec;
@@ -234,18 +229,6 @@ export function withLaterScaling(
   const ahead = `To scale it to ${asked}, deploy again`;
   write.outcome.warn("service", Name, [write.review.alter({ name: Name, text, ahead })]);
   return scaled;
-}
-
-function isRemote({ local, device }: Storage): boolean {
-  return local === undefined && device?.startsWith("/") === false;
-}
-
-/** Lists the storages that all replicas would write, at a path where they don't today. */
-function newlyCommon({ id, spec: before }: Service, spec: ServiceSpec): readonly Storage[] {
-  const commonIn = (one: ServiceSpec): readonly Storage[] =>
-    writtenBy({ id, spec: one }).filter(({ local }) => !local?.perSlot);
-  const known = commonIn(before).map(({ target }) => target);
-  return commonIn(spec).filter(({ target }) => !known.includes(target));
 }
 
 /** One conflict of a service says it all, so they have one id. */

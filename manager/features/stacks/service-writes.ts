@@ -36,6 +36,8 @@ export interface WantedService {
   readonly spec: ServiceSpec;
   readonly stored: Service | undefined;
   readonly login: Uint8Array | undefined;
+  /** The spec as a deploy's client has sent it. */
+  readonly file?: ServiceSpec;
   /** This deploy has given `stored` the anonymous volumes of its task, which is a change too. */
   readonly isAdopted?: boolean;
   /** Say what becomes of its anonymous volumes. */

@@ -5,6 +5,7 @@ import type { Feature } from "../feature-level.ts";
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   service: [
     {"name":"the field MigrationPlace.hostname","level":8,"path":["migration","places","hostname"]},
+    {"name":"the field Service.fileReplicas","level":8,"path":["fileReplicas"]},
   ],
   task: [
     {"name":"the field Task.hostname","level":8,"path":["hostname"]},

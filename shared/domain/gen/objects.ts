@@ -138,6 +138,8 @@ export interface Service {
   readonly owner?: string;
   /** The volumes, and each signal=HOST, that a login has set up and no admin. For their sake Skep touches only the team's own objects. */
   readonly confined?: readonly string[];
+  /** The replicas that its stack's file has named at the last deploy, if any. */
+  readonly fileReplicas?: number;
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -175,6 +177,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.imageVolumes !== undefined) wire.imageVolumes = value.imageVolumes.map(encodeImageVolumes);
   if (value.owner !== undefined) wire.owner = value.owner;
   if (value.confined !== undefined) wire.confined = value.confined.slice();
+  if (value.fileReplicas !== undefined) wire.fileReplicas = value.fileReplicas;
   return wire;
 }
 
@@ -213,6 +216,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.imageVolumes?.length) value.imageVolumes = decodeList(wire.imageVolumes, decodeImageVolumes);
   if (wire.owner) value.owner = wire.owner;
   if (wire.confined?.length) value.confined = decodeList(wire.confined);
+  if (wire.fileReplicas !== undefined && wire.fileReplicas !== null) value.fileReplicas = wire.fileReplicas;
   return value;
 }
 

@@ -68,8 +68,7 @@ export const ORDER: Sequences = {
       await ok(stage.skepIn(builtProject(stage, "scaled", "v1"), "up", "-d"));
       const slow = await slowUp(stage, builtProject(stage, "scaled", "v2"));
       await ok(stage.manager.docker("service", "scale", "-d", "scaled_web=2"));
-      const { stdout, stderr } = await slow();
-      assert.match(stdout + stderr, /has scaled it, so it keeps 2 replicas/);
+      await ok(slow());
       assert.match(await ok(stage.skep("service", "ls")), /scaled_web +replicated +\d\/2/);
     },
   },
