@@ -109,7 +109,10 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   monitoring: {
     onHosts: '"metrics-port"',
     scenarios: ["monitoring"],
-    tests: [...e2e("monitoring", "observing"), ...conformance("prometheus/deploy")],
+    tests: [
+      ...e2e("monitoring", "observing"),
+      ...conformance("prometheus/deploy", "prometheus/troubles"),
+    ],
     paths: ["deploy/prometheus/", "deploy/grafana/", "deploy/stacks/monitoring"],
   },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },

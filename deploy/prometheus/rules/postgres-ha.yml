@@ -1,4 +1,5 @@
 # For deploy/stacks/postgres-ha. Without that stack, these rules have no series and never fire.
+# They stay silent while SkepProblem tells of their service (skep.yml).
 groups:
   - name: postgres-ha
     rules:
@@ -14,9 +15,10 @@ groups:
       # A standby that streams has a primary, which this Prometheus may be unable to reach.
       - alert: PostgresNoPrimary
         expr: >-
-          max by (service) (patroni_primary{job="postgres-ha"}) == 0
+          (max by (service) (patroni_primary{job="postgres-ha"}) == 0
           and max by (service) (patroni_postgres_streaming{job="postgres-ha"}) == 0
-          or max by (service) (postgres:service_without_tasks{service=~".*_db"})
+          or max by (service) (postgres:service_without_tasks{service=~".*_db"}))
+          unless on (service) skep:problem_services
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -30,7 +32,7 @@ groups:
           - on (service) group_right ()
           (max by (service, task) (patroni_xlog_replayed_location{job="postgres-ha"})
           and max by (service, task) (patroni_replica{job="postgres-ha"}) == 1)) > 64 * 1024 * 1024
-          unless on () skep:node_rebooting
+          unless on () skep:node_rebooting unless on (service) skep:problem_services
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -38,7 +40,9 @@ groups:
           description: "`skep logs {{ $labels.service }}` says why."
 
       - alert: PostgresDiskStalled
-        expr: max by (service, task) (postgres_disk_stalled{job="postgres-ha"}) == 1
+        expr: >-
+          max by (service, task) (postgres_disk_stalled{job="postgres-ha"}) == 1
+          unless on (service) skep:problem_services
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -48,9 +52,10 @@ groups:
       # A new task needs a minute or two for its first result.
       - alert: PostgresArchiveStale
         expr: >-
-          max by (service) (postgres_archive_ok{job="postgres-ha"}) == 0
+          (max by (service) (postgres_archive_ok{job="postgres-ha"}) == 0
           or max by (service) (postgres:service_without_tasks{service=~".*_archive"}
-          and postgres:service_without_tasks offset 3m)
+          and postgres:service_without_tasks offset 3m))
+          unless on (service) skep:problem_services
         for: 2m
         labels: { severity: critical }
         annotations:

@@ -1,5 +1,9 @@
 # docs/guides/runbook.md says what to do about each alert. Those with the severity `info` are about
 # Skep's own load, which visitors need not notice: look at them, but don't send them to a person.
+#
+# One trouble sends one alert. SkepProblem tells of all that `skep status` lists. Each other alert
+# is about something that is no problem there, or works without a leader. It waits until the
+# leader has had time to list a problem, and stays silent if one covers its node or its service.
 groups:
   - name: skep-cluster
     rules:
@@ -34,8 +38,25 @@ groups:
       - record: skep:problem_words
         expr: skep:problems or on (id) last_over_time(skep:problems[25s])
 
+      - record: skep:problem_subjects
+        expr: >-
+          max by (id, kind, service, hostname) (skep_problem_subject)
+          * on (id) group_left (severity) topk by (id) (1, max by (id, severity) (skep:problem_words))
+
+      - record: skep:problem_nodes
+        expr: >-
+          max by (node, kind) (label_replace(skep:problem_subjects{hostname!=""}, "node", "$1", "hostname", "(.*)"))
+
+      # The services whose tasks or requests fail by a listed problem. A failed backup, or an update
+      # that has left the service running, explains no errors.
+      - record: skep:problem_services
+        expr: >-
+          max by (service) (
+            skep:problem_subjects{service!="", kind=~"lost-node|engine|failing-disk|network|crash-loop|rejected-tasks|waiting-tasks|waiting-volume|missing-replicas|frozen-tasks|failing-check|failing-site|unreachable-site"}
+            or skep:problem_subjects{service!="", kind="update", severity="critical"})
+
       # The managers have waited already before they list a problem. The words are no labels of the
-      # alert, because they change while it lasts. It outlasts the alerts that it inhibits.
+      # alert, because they change while it lasts. The window bridges a change of leader.
       - alert: SkepProblem
         expr: max by (id, kind, severity) (max_over_time(skep:problems[25s]))
         annotations:
@@ -48,11 +69,14 @@ groups:
             {{ first . | label "outlook" }} {{ end }}`skep status` shows the cause and the next step.
 
       # Followers report the leader too, so this holds where Prometheus reaches only one manager.
-      # The wait covers a Prometheus that has just started. With one or two managers, a planned
-      # reboot costs the leader.
+      - record: skep:no_leader
+        expr: max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader)
+
+      # A manager that answers lists this as a problem itself. The wait covers a Prometheus that has
+      # just started. With one or two managers, a planned reboot costs the leader.
       - alert: SkepNoLeader
         expr: >-
-          (max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader))
+          skep:no_leader unless on () skep:problem_words{kind="quorum", severity="critical"}
           unless on () (skep:node_rebooting
             unless on () count(count by (node_id) (skep_raft_member_reachable)) > 2)
         for: 45s
@@ -62,67 +86,6 @@ groups:
           description: >-
             No manager leads. Tasks keep running, but nothing is scheduled and no change is
             accepted until more than half of the managers are reachable.
-
-      - alert: SkepManagerUnreachable
-        expr: >-
-          min by (node_id, addr) (skep_raft_member_reachable) < 1
-          unless on (node_id) skep:node_rebooting
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "Manager {{ $labels.addr }} is unreachable."
-          description: A manager was not heard from for a minute. The quorum is smaller by one.
-
-      - alert: SkepStatesDiffer
-        expr: max(skep_raft_state_differences) > 0
-        labels: { severity: critical }
-        annotations:
-          summary: "The managers' states differ in {{ $value }} object(s)."
-          description: >-
-            Answers depend on the manager, and a new leader may undo changes. `skep raft status`
-            lists the objects, and `skep raft repair` gives all managers one state.
-
-      - alert: SkepNodeDown
-        expr: >-
-          max(swarm_manager_nodes{state="down"}) - (clamp_max(count(skep:node_rebooting), 1) or vector(0)) > 0
-        for: 1m
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $value }} node(s) down."
-          description: Their tasks have been replaced elsewhere where there is room.
-
-      - alert: SkepServiceShort
-        expr: >-
-          skep:service_replicas_missing > 0 unless on () skep:node_rebooting
-          unless on (service) skep:preview_service
-        for: 5m
-        labels: { severity: warning }
-        annotations:
-          summary: "Service {{ $labels.service }} is short of {{ $value }} replica(s)."
-          description: Too few tasks have run for five minutes; see `docker service ps`.
-
-      # The window remembers restarts after a fix, so the alert also ends when the service recovers.
-      - alert: SkepServiceCrashLoop
-        expr: >-
-          max by (service) (increase(skep_service_restarts_total[10m])) > 5
-          unless on (service) skep_service_state{state!~"down|degraded"}
-          unless on (service) skep:preview_service
-          unless on () skep:node_rebooting
-        for: 30s
-        labels: { severity: warning }
-        annotations:
-          summary: "Service {{ $labels.service }} keeps restarting."
-          description: '{{ $value | printf "%.0f" }} restarts within ten minutes.'
-
-      - alert: SkepUpdateStopped
-        expr: >-
-          max by (service, state) (skep_service_update_state{state=~"paused|rollback_paused"}) == 1
-          unless on (service) skep:preview_service
-        for: 30s
-        labels: { severity: warning }
-        annotations:
-          summary: "The update of {{ $labels.service }} is {{ $labels.state }}."
-          description: "It waits for a person: skep update promote, resume or abort."
 
       - alert: SkepScaleAtMaximum
         expr: >-
@@ -144,52 +107,13 @@ groups:
           summary: "The signal {{ $labels.signal }} of {{ $labels.service }} fails."
           description: The service cannot scale down, and misses this signal's load. `skep why` gives the cause.
 
-      - alert: SkepJobFailed
-        expr: >-
-          sum by (service, result) (increase(skep_job_runs_total{result=~"failed|lost|missed"}[1h])) > 0
-          unless on (service) skep:preview_service
-        labels: { severity: warning }
-        annotations:
-          summary: "The job {{ $labels.service }} has {{ $labels.result }} a run."
-          description: The schedule continues; `skep cron history` lists the last runs.
-
-      # Skep tries a failed backup again four times within 81 minutes.
-      - alert: SkepBackupFails
-        expr: max by (volume) (skep_volume_backup_failures) > 0
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          summary: "The backup of {{ $labels.volume }} fails."
-          description: "`skep volume ls` gives the reason."
-
-      - alert: SkepBackupOld
-        expr: >-
-          max by (volume) (skep_volume_backup_age_seconds)
-          and max by (volume) (skep_volume_backup_overdue_seconds) > 6 * 3600
-        labels: { severity: critical }
-        annotations:
-          summary: "{{ $labels.volume }} has had no backup for {{ $value | humanizeDuration }}."
-          description: A scheduled backup is six hours late. It fails, hangs, or the volume's home is down.
-
-      - alert: SkepClusterBackupFails
-        expr: max(skep_cluster_backup_failures) > 0
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          summary: The backup of the cluster fails.
-          description: "`skep backup schedule` gives the reason."
-
-      - alert: SkepClusterBackupOld
-        expr: max(skep_cluster_backup_age_seconds) and max(skep_cluster_backup_overdue_seconds) > 6 * 3600
-        labels: { severity: critical }
-        annotations:
-          summary: "The cluster has had no backup for {{ $value | humanizeDuration }}."
-          description: A scheduled backup is six hours late. It fails or hangs.
-
+      # A long window remembers slow samples, so a short one with good samples ends the alert.
       - alert: SkepSchedulingSlow
         expr: >-
           histogram_quantile(0.95,
             sum by (le) (rate(swarm_dispatcher_scheduling_delay_seconds_bucket[10m]))) > 9
+          unless histogram_quantile(0.95,
+            sum by (le) (rate(swarm_dispatcher_scheduling_delay_seconds_bucket[2m]))) <= 9
           unless on () max_over_time(skep:node_rebooting[10m])
         for: 10m
         labels: { severity: info }
@@ -200,8 +124,10 @@ groups:
   - name: skep-managers
     rules:
       - alert: SkepManagerDown
-        expr: skep_manager_up == 0 unless on (node) skep:node_rebooting
-        for: 30s
+        expr: >-
+          skep_manager_up == 0 unless on (node) skep:node_rebooting unless on () skep:no_leader
+          unless on (node) skep:problem_nodes{kind=~"quorum|lost-node|failing-disk|stalled-writes"}
+        for: 1m
         labels: { severity: warning }
         annotations:
           summary: "The manager on {{ $labels.instance }} does not answer."
@@ -211,6 +137,8 @@ groups:
         expr: >-
           histogram_quantile(0.99,
             sum by (instance, le) (rate(skep_raft_fsync_seconds_bucket[5m]))) > 0.1
+          unless histogram_quantile(0.99,
+            sum by (instance, le) (rate(skep_raft_fsync_seconds_bucket[2m]))) <= 0.1
         for: 5m
         labels: { severity: info }
         annotations:
@@ -218,7 +146,10 @@ groups:
           description: One flush in a hundred takes longer than 100 ms; leaders may be lost.
 
       - alert: SkepDiskFull
-        expr: skep_raft_disk_full == 1
+        expr: >-
+          skep_raft_disk_full == 1
+          unless on (node) skep:problem_nodes{kind=~"disk|failing-disk|stalled-writes"}
+        for: 1m
         labels: { severity: critical }
         annotations:
           summary: "No room for the log on {{ $labels.instance }}."
@@ -243,19 +174,15 @@ groups:
           description: It was blocked for {{ $value }} seconds.
 
       - alert: SkepHistoryLost
-        expr: skep_telemetry_connected == 0
+        expr: count(skep_telemetry_connected == 0)
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot write to Redis."
+          summary: "{{ $value }} manager(s) cannot write to Redis."
           description: Usage, health and event history have a gap. Scheduling continues.
 
   - name: skep-sites
     rules:
-      # Only the leader reports it, so the instance changes with an election.
-      - record: skep:http_certificate_expiry_seconds
-        expr: max by (host) (skep_http_certificate_expiry_timestamp_seconds)
-
       # Five minutes stand in for a site without a request in the last one. `>= 0` drops 0 / 0.
       - record: skep:http_error_ratio
         expr: >-
@@ -272,46 +199,46 @@ groups:
           and sum by (service) (increase(skep_http_requests_total{code="5xx"}[5m])) >= 3
           unless last_over_time((sum by (service) (irate(skep_http_requests_total{code="5xx"}[5m]))
             and sum by (service) (irate(skep_http_requests_total[5m])) > 0)[5m:5s]) == 0
-          unless on (service) skep:preview_service
+          unless on (service) (skep:preview_service or skep:problem_services)
           unless on () skep:node_rebooting
-        for: 45s
+        for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.service }} fail."
           description: "`skep http ls` says whether the service has ready tasks."
 
+      # The median, because an application may hold some requests on purpose, as for long polling.
+      - alert: SkepSiteSlow
+        expr: >-
+          histogram_quantile(0.5, sum by (service, le) (rate(skep_http_response_seconds_bucket[2m]))) > 2.5
+          and sum by (service) (increase(skep_http_response_seconds_count[2m])) >= 3
+          unless on (service) skep:http_error_ratio > 0.05
+          unless on (service) (skep:preview_service or skep:problem_services)
+          unless on () skep:node_rebooting
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Half of the responses of {{ $labels.service }} take {{ $value | humanizeDuration }} or longer."
+          description: "`skep top` shows whether its tasks, or those that it calls, lack CPU or memory."
+
       - alert: SkepEdgeDown
-        expr: skep_edge_up == 0 unless on (node) skep:node_rebooting
+        expr: >-
+          skep_edge_up == 0 unless on (node) skep:node_rebooting
+          unless on (node) skep:problem_nodes{kind=~"edge|lost-node"}
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The edge {{ $labels.instance }} does not serve the sites."
           description: "`skep http edges` says why."
 
-      - alert: SkepSiteCertificateFails
-        expr: max by (host) (skep_http_certificate_failed_attempts) > 0
-        for: 1h
-        labels: { severity: warning }
-        annotations:
-          summary: "{{ $labels.host }} gets no new certificate."
-          description: "The orders have failed for an hour; `skep http ls` says why."
-
-      # A certificate that lives for six days is always near its end, but never five days old.
-      - alert: SkepSiteCertificateEnds
-        expr: >-
-          (skep:http_certificate_expiry_seconds - time() < 86400)
-          or (skep:http_certificate_expiry_seconds - time() < 10 * 86400
-            and skep:http_certificate_expiry_seconds == skep:http_certificate_expiry_seconds offset 5d)
-        for: 10m
-        labels: { severity: critical }
-        annotations:
-          summary: "The certificate of {{ $labels.host }} ends in {{ $value | humanizeDuration }}."
-          description: "`skep http ls` says why it was not renewed. Replace your own with `skep secret set`."
-
   - name: skep-tasks
     rules:
+      # Without a leader, the alert about that stands for the silent managers.
       - alert: SkepTargetDown
-        expr: max without (node_state) (up{job="skep"}) == 0 unless on (node) skep:node_rebooting
+        expr: >-
+          max without (node_state) (up{job="skep"}) == 0 unless on (node) skep:node_rebooting
+          unless on (node) skep:problem_nodes{kind=~"lost-node|quorum"}
+          unless on (node) (present_over_time(skep_manager_up[1d]) and on () skep:no_leader)
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -329,7 +256,9 @@ groups:
           description: "Run `skep settings set metrics-port on`, which names the nodes that are left out."
 
       - alert: SkepRuntimeDown
-        expr: skep_runtime_up == 0 unless on (node) skep:node_rebooting
+        expr: >-
+          skep_runtime_up == 0 unless on (node) skep:node_rebooting
+          unless on (node) skep:problem_nodes{kind=~"engine|lost-node|failing-disk"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -337,27 +266,31 @@ groups:
           description: The node cannot start, stop or inspect tasks.
 
       - alert: SkepCertificateEnds
-        expr: skep_node_certificate_expiry_seconds - time() < 86400
+        expr: >-
+          skep_node_certificate_expiry_seconds - time() < 86400
+          unless on (node) skep:problem_nodes{kind=~"certificate|lost-node"}
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires within a day."
           description: Renewal is overdue because the node could not reach the managers.
 
-      - alert: SkepNotificationsFail
-        expr: max by (receiver) (skep_notifications_failed_attempts) > 0
-        for: 15m
+      - alert: SkepNodeMemoryLow
+        expr: >-
+          max by (node) (skep_node_memory_bytes / skep_node_memory_total_bytes) > 0.95
+          unless on (node) skep:problem_nodes{kind="memory"}
+        for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Notifications don't reach the receiver {{ $labels.receiver }}."
-          description: "They have failed for 15 minutes; `skep notify test {{ $labels.receiver }}` says why."
+          summary: "Node {{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory."
+          description: "The kernel may soon kill a task. `skep top` shows the largest ones."
 
       - alert: SkepMemoryNearLimit
         expr: >-
-          container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0) > 0.95
+          max by (service) (container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0)) > 0.95
           unless on (service) skep:preview_service
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Task {{ $labels.task }} on {{ $labels.node }} is near its memory limit."
+          summary: "A task of {{ $labels.service }} is near its memory limit."
           description: It uses {{ $value | humanizePercentage }} of its limit.

@@ -2,7 +2,7 @@
 rule_files: [../rules/skep.yml]
 evaluation_interval: 30s
 tests:
-  - name: a manager's machine is lost
+  - name: a node gives no metrics, and changes its state meanwhile
     interval: 1m
     input_series:
       - series: up{job="skep",instance="b",node="b",node_state="ready"}
@@ -11,10 +11,6 @@ tests:
         values: _x6 0x4
       - series: up{job="app",instance="c"}
         values: 0x10
-      - series: swarm_manager_nodes{instance="a",state="down"}
-        values: 0x4 1x5
-      - series: skep_raft_member_reachable{instance="a",node_id="b",addr="b:7946"}
-        values: 1x4 0x5
     alert_rule_test:
       - { eval_time: 5m, alertname: SkepTargetDown, exp_alerts: [] }
       - eval_time: 6m
@@ -24,22 +20,6 @@ tests:
             exp_annotations:
               summary: Node b does not answer.
               description: Its metrics could not be scraped for a minute.
-      - { eval_time: 5m, alertname: SkepNodeDown, exp_alerts: [] }
-      - eval_time: 6m
-        alertname: SkepNodeDown
-        exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations:
-              summary: 1 node(s) down.
-              description: Their tasks have been replaced elsewhere where there is room.
-      - { eval_time: 5m, alertname: SkepManagerUnreachable, exp_alerts: [] }
-      - eval_time: 6m
-        alertname: SkepManagerUnreachable
-        exp_alerts:
-          - exp_labels: { severity: warning, node_id: b, addr: "b:7946" }
-            exp_annotations:
-              summary: Manager b:7946 is unreachable.
-              description: A manager was not heard from for a minute. The quorum is smaller by one.
 
   - name: Prometheus has only one of three nodes
     interval: 1m
@@ -73,6 +53,8 @@ tests:
   - name: parts of a node fail
     interval: 1m
     input_series:
+      - series: skep_raft_has_leader{instance="b",node="b"}
+        values: 1x10
       - series: skep_manager_up{instance="a",node="a"}
         values: 1x4 0x5
       - series: skep_runtime_up{instance="a",node="a"}
@@ -116,9 +98,9 @@ tests:
       - eval_time: 7m
         alertname: SkepHistoryLost
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a, node: a }
+          - exp_labels: { severity: warning }
             exp_annotations:
-              summary: a cannot write to Redis.
+              summary: 1 manager(s) cannot write to Redis.
               description: Usage, health and event history have a gap. Scheduling continues.
       - eval_time: 7m
         alertname: SkepElections

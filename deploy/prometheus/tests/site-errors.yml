@@ -11,7 +11,7 @@ tests:
         values: 0x20 15+15x9 150x40
     alert_rule_test:
       - { eval_time: 5m, alertname: SkepSiteErrors, exp_alerts: [] }
-      - eval_time: 6m15s
+      - eval_time: 7m15s
         alertname: SkepSiteErrors
         exp_alerts:
           - exp_labels: { severity: critical, service: web }
@@ -69,7 +69,7 @@ tests:
         values: 0x3 1x3 2x3 3x3 4x3 5x3 6x3 7x3 8x3 9x3
     alert_rule_test:
       - { eval_time: 2m, alertname: SkepSiteErrors, exp_alerts: [] }
-      - eval_time: 5m
+      - eval_time: 6m
         alertname: SkepSiteErrors
         exp_alerts:
           - exp_labels: { severity: critical, service: web }

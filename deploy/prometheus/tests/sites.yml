@@ -37,21 +37,3 @@ tests:
             exp_annotations:
               summary: The edge b does not serve the sites.
               description: "`skep http edges` says why."
-  # The orders go on failing under a new leader.
-  - interval: 5m
-    input_series:
-      - series: skep_http_certificate_failed_attempts{host="shop.example.com",instance="a"}
-        values: 0 1+1x6 stale
-      - series: skep_http_certificate_failed_attempts{host="shop.example.com",instance="b"}
-        values: _x8 8+1x10
-    alert_rule_test:
-      - eval_time: 55m
-        alertname: SkepSiteCertificateFails
-        exp_alerts: []
-      - eval_time: 70m
-        alertname: SkepSiteCertificateFails
-        exp_alerts:
-          - exp_labels: { severity: warning, host: shop.example.com }
-            exp_annotations:
-              summary: shop.example.com gets no new certificate.
-              description: The orders have failed for an hour; `skep http ls` says why.

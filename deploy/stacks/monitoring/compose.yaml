@@ -12,7 +12,7 @@ x-manager: &manager
 services:
   # Each one scrapes all nodes, keeps its own history, and sends its alerts to every Alertmanager.
   prometheus:
-    image: prom/prometheus:v2.53.0
+    image: prom/prometheus:v3.13.7 # a release with long-term support
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -26,7 +26,6 @@ services:
     configs:
       - { source: prometheus, target: /etc/prometheus/prometheus.yml }
       - { source: rules, target: /etc/prometheus/rules/skep.yml }
-      - { source: explained_rules, target: /etc/prometheus/rules/explained.yml }
       - { source: postgres_rules, target: /etc/prometheus/rules/postgres-ha.yml }
     volumes: ["prometheus:/prometheus", "./rules:/etc/prometheus/own-rules:ro"]
     healthcheck:
@@ -42,7 +41,7 @@ services:
 
   # They tell each other what they have sent. That has no password, so they have a network of their own.
   alertmanager:
-    image: prom/alertmanager:v0.28.1
+    image: prom/alertmanager:v0.35.1
     entrypoint: [sh, /etc/alertmanager/start.sh]
     networks: [alerts]
     configs:
@@ -60,7 +59,7 @@ services:
       labels: { prometheus.scrape: "true", prometheus.port: "9093", skep.backup: none }
 
   grafana:
-    image: grafana/grafana:11.1.0
+    image: grafana/grafana:13.4.1
     environment: { GF_SERVER_HTTP_ADDR: 127.0.0.1 }
     network_mode: host
     configs:
@@ -101,6 +100,8 @@ configs:
         # Anybody who deploys can add a target here. It must not fill the managers, or speak for Skep.
         - job_name: tasks
           http_sd_configs: *skep
+          # Without this, Prometheus 3 refuses metrics that come without their Content-Type.
+          fallback_scrape_protocol: PrometheusText0.0.4
           sample_limit: 10000
           body_size_limit: 10MB
           relabel_configs:
@@ -115,7 +116,6 @@ configs:
             relabel_configs:
               - { source_labels: [service], regex: "${COMPOSE_PROJECT_NAME}_alertmanager", action: keep }
   rules: { file: ../../prometheus/rules/skep.yml }
-  explained_rules: { file: ./explained.yml }
   postgres_rules: { file: ../../prometheus/rules/postgres-ha.yml }
   alertmanager: { file: ./alertmanager.yml }
   alertmanager_start: { file: ./start-alertmanager.sh }

@@ -5,7 +5,6 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { parse } from "yaml";
 import { exposition } from "../../lib/exposition.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { tempFolder } from "../../lib/temp-folder.ts";
@@ -22,25 +21,6 @@ test("skep serves every metric that the dashboard and the rules use", async () =
   const names = new Set(used.map(([name]) => name));
   expect(names.size).toBeGreaterThan(20);
   expect([...names].filter((name) => !served.has(name)).sort()).toEqual([]);
-});
-
-test("each alert has a test in which it fires, and a section in the runbook", () => {
-  const yamlIn = (folder: string) =>
-    readdirSync(deploy(folder)).map((name) =>
-      parse(readFileSync(deploy(`${folder}/${name}`), "utf8")),
-    );
-  const alerts = yamlIn("prometheus/rules")
-    .flatMap(({ groups }) => groups)
-    .flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
-  const fired = yamlIn("prometheus/tests")
-    .flatMap(({ tests }) => tests)
-    .flatMap(({ alert_rule_test = [] }) => alert_rule_test)
-    .flatMap(({ alertname, exp_alerts }) => (exp_alerts?.length > 0 ? alertname : []));
-  const runbook = readFileSync(deploy("../docs/guides/runbook.md"), "utf8");
-  const explained = [...runbook.matchAll(/^### (.*)/gm)].flatMap(([, names]) => names.split(", "));
-  expect(alerts.length).toBeGreaterThan(30);
-  expect(alerts.filter((name) => !fired.includes(name))).toEqual([]);
-  expect(alerts.filter((name) => !explained.includes(name))).toEqual([]);
 });
 
 test.skipIf(unavailable("promtool"))("promtool accepts the dashboard's queries", () => {

@@ -1,4 +1,4 @@
-/** The alert and the dashboard in deploy/ show a service that its node's death took down. */
+/** The dashboard in deploy/ shows a service that its node's death took down. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -46,18 +46,10 @@ test.skipIf(unavailable("promtool"))("a task of a down node counts as missing", 
     eval_time: "9m",
     exp_samples: [{ labels: "{}", value }],
   });
-  const alert = {
-    exp_labels: { severity: "warning", service: "db" },
-    exp_annotations: {
-      summary: "Service db is short of 1 replica(s).",
-      description: "Too few tasks have run for five minutes; see `docker service ps`.",
-    },
-  };
   const tests = [
     {
       interval: "1m",
       input_series: await inputSeries(),
-      alert_rule_test: [{ eval_time: "9m", alertname: "SkepServiceShort", exp_alerts: [alert] }],
       promql_expr_test: [shows("Replicas missing", 1), shows("Tasks running", 1)],
     },
   ];

@@ -8,9 +8,9 @@ import { CHECKOUT } from "../../lib/manual.ts";
 
 export const PROJECT = join(CHECKOUT, "deploy/stacks/monitoring");
 
-/** When written: Prometheus 2.53.3, Alertmanager 0.28.1. */
+/** When written: Prometheus 3.5.3. */
 const system: DebianRelease = {
-  suite: "trixie",
+  suite: "forky",
   packages: ["prometheus", "prometheus-alertmanager"],
   works: "prometheus --version && prometheus-alertmanager --version",
 };

@@ -104,7 +104,7 @@ export const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = 
     })();
     try {
       await home.engine("exec", task, "touch", "/tmp/fails");
-      await world.hears("alertmanager", /SkepSiteErrors.*shop_notes/, Date.now(), 90_000);
+      await world.hears("alertmanager", /Skep(SiteErrors|Problem).*notes/, Date.now(), 180_000);
     } finally {
       await home.engine("exec", task, "rm", "/tmp/fails");
       await world.recover().finally(() => end.abort());
