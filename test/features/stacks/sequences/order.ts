@@ -73,6 +73,60 @@ export const ORDER: Sequences = {
     },
   },
 
+  "kept-count": {
+    title:
+      "a count that was set by hand stays through each client's deploy, unless its file has one",
+    async play(stage) {
+      const file = (V: string, deploy = {}): string =>
+        stage.project("counted", { services: { web: { ...IDLE, environment: { V }, deploy } } });
+      const stock = (folder: string) =>
+        stage.manager.docker(
+          "stack",
+          "deploy",
+          "-d",
+          "--resolve-image=never",
+          "-c",
+          join(folder, "compose.yaml"),
+          "counted",
+        );
+      const count = () => ok(stage.skep("service", "ls", "--filter=name=counted_web"));
+      await ok(stage.skepIn(file("1"), "up"));
+      await ok(stage.skepIn(file("1"), "scale", "web=3"));
+      await ok(stage.skepIn(file("1"), "diff", "--exit-code"));
+      await ok(stage.skepIn(file("2"), "up"));
+      assert.match(await count(), / 3\/3/);
+      await ok(stock(file("3")));
+      assert.match(await count(), /\d\/3/);
+      const byDocker = await stock(file("3", { replicas: 2 }));
+      assert.match(byDocker.stdout + byDocker.stderr, /file's 2 replaces the present count of 3/);
+      await ok(stage.manager.docker("service", "scale", "-d", "counted_web=4"));
+      const bySkep = await stage.skepIn(file("3", { replicas: 2 }), "up");
+      assert.match(bySkep.stdout + bySkep.stderr, /file's 2 replaces the present count of 4/);
+      assert.match(await count(), / 2\/2/);
+    },
+  },
+
+  "hung-run": {
+    title: "a scheduled run that hangs is a problem, and a deploy with a time limit stops it",
+    async play(stage) {
+      const file = (more = {}): string => {
+        const deploy = { mode: "replicated-job", labels: { "skep.cron": "@every 5s", ...more } };
+        return stage.project("hung", { services: { sweep: { ...IDLE, deploy } } });
+      };
+      const says = (text: string) =>
+        eventually(text, 40_000, async () => (await stage.skep("status")).stdout.includes(text));
+      await ok(stage.skepIn(file(), "up"));
+      await says("hung_sweep has a run that blocks the next ones");
+      const { id } = await stage.container("hung_sweep");
+      await ok(stage.skepIn(file({ "skep.cron.timeout": "10s" }), "up", "-d"));
+      await says("hung_sweep has timed out in its last run");
+      assert.match(await ok(stage.skep("cron", "history", "hung_sweep")), /timed-out/);
+      await eventually("the run's container has stopped", 20_000, async () =>
+        (await stage.containers("hung_sweep")).every((one) => one.id !== id),
+      );
+    },
+  },
+
   "later-down": {
     title: "a slow deploy does not undo a later rollback or a later down",
     async play(stage) {
