@@ -6,7 +6,7 @@ import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { TaskId } from "../../../shared/util/ids.ts";
+import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { LoopPorts } from "../../../shared/util/loop-ports.ts";
 import type { Probe } from "../../capability/probe.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";
@@ -17,12 +17,14 @@ import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
 import type { EdgeFirewall } from "./firewall-driver.ts";
 import type { Program } from "./haproxy/program-driver.ts";
+import type { Instance } from "./instance-driver.ts";
 import { Launcher } from "./launcher-driver.ts";
 import { Leaving, NOTICE_MS } from "./leaving.ts";
 import { LostTasks } from "./lost-tasks-driver.ts";
 import { NewestOrders } from "./newest-orders.ts";
 import type { Orders } from "./orders.ts";
 import { OversizedLog } from "./oversized-driver.ts";
+import { OwnRequests } from "./own-requests-driver.ts";
 import { type PoolView, usedTasks } from "./plan-servers.ts";
 import { Processes } from "./processes-driver.ts";
 import { Entrance, type FirewallMemory } from "./reach/entrance-loop.ts";
@@ -67,6 +69,7 @@ export class EdgeLoop {
   readonly #oversized: OversizedLog;
   readonly #siteProbe: SiteProbe;
   readonly #entrance: Entrance;
+  readonly #ownRequests: OwnRequests;
   #pass: Promise<unknown> = Promise.resolve();
   #tickedAt: Instant = Number.NEGATIVE_INFINITY;
   #endingSince: Instant | undefined;
@@ -89,6 +92,12 @@ export class EdgeLoop {
     const onRound = (): void => reports.edge(this.status.state);
     const entrance = new Entrance({ ...options, port: program.ports.https, traffic, onRound });
     this.#entrance = entrance;
+    const ownRequests = new OwnRequests({
+      ...options,
+      orderOf: (id) => orders.wanted.sites.get(id),
+      visitsOf: (id) => traffic.of(id).started,
+    });
+    this.#ownRequests = ownRequests;
     this.status = new EdgeStatus({
       orders,
       processes,
@@ -96,6 +105,7 @@ export class EdgeLoop {
       entrance,
       waker,
       traffic,
+      ownRequests,
       reports,
     });
     const { adminSocket } = program;
@@ -181,7 +191,10 @@ export class EdgeLoop {
     this.#accessLog.follow(logged, isTick);
     this.#entrance.follow(this.#processes.current?.instance);
     this.status.reportPass(wanted, isTick);
-    await this.#siteProbe.follow(this.#processes.current, wanted, this.#entrance.mayBeClosed);
+    const { current } = this.#processes;
+    const visited = await this.#siteProbe.follow(current, wanted, this.#entrance.mayBeClosed);
+    if (current !== undefined) await this.#reportTasks(current.instance, wanted, visited);
+    this.#ownRequests.follow(wanted.sites);
     if (!isDone) return clock.now();
     if (this.#holds.all.length > 0) return clock.now() + WATCH_MS;
     if (wanted.sites.size === 0 && this.#processes.all.length === 0) return null;
@@ -219,11 +232,24 @@ export class EdgeLoop {
       const site = this.#orders.wanted.sites.get(pool.serviceId);
       if (mayWait(site)) this.#waker.follow(pool, usedTasks(servers));
       else this.#waker.forget(pool);
-      this.status.reportTasks(pool.serviceId);
     }
+    const read = new Set(touched.map(({ pool }) => pool.serviceId));
+    for (const { id, trial } of isTick ? wanted.sites.values() : []) {
+      if (trial === undefined || read.has(id)) continue;
+      await instance.readService(id);
+      read.add(id);
+    }
+    await this.#reportTasks(instance, wanted, [...read]);
     if (wanted.tls === undefined) return true;
     const launcher = this.#launcher;
     return instance.syncCertificates(wanted.tls, launcher.refusals, launcher.refuse.bind(launcher));
+  }
+
+  /** @param ids the sites whose servers have just been read */
+  async #reportTasks(instance: Instance, wanted: Wanted, ids: readonly ServiceId[]): Promise<void> {
+    const errors = await instance.readErrors(ids);
+    for (const site of ids.flatMap((id) => wanted.sites.get(id) ?? []))
+      this.status.reportTasks(site, errors);
   }
 
   #viewOf(wanted: Wanted, pool: Pool): PoolView {

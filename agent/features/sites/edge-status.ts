@@ -1,13 +1,16 @@
 /** Says what this edge has and does: to the leader, and for metrics and diagnoses. */
-import type { EdgeReport } from "../../../shared/features/sites/sites-topic.ts";
+
+import type { EdgeReport, SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { Launcher } from "./launcher-driver.ts";
 import type { NewestOrders } from "./newest-orders.ts";
+import type { OwnRequests } from "./own-requests-driver.ts";
 import { certificateReports } from "./plan-certificates.ts";
 import { usedTasks } from "./plan-servers.ts";
 import type { Processes } from "./processes-driver.ts";
 import type { Entrance } from "./reach/entrance-loop.ts";
 import type { Reports } from "./reports.ts";
+import { taskCountsOf } from "./task-counts.ts";
 import { errorsOf, type SiteFigures, type Traffic } from "./traffic.ts";
 import type { Waker } from "./waker/waker-server.ts";
 import type { Wanted } from "./wanted.ts";
@@ -19,6 +22,7 @@ export interface EdgeParts {
   readonly entrance: Entrance;
   readonly waker: Waker;
   readonly traffic: Traffic;
+  readonly ownRequests: OwnRequests;
   readonly reports: Reports;
 }
 
@@ -68,8 +72,15 @@ export class EdgeStatus {
     if (isTick) for (const id of wanted.sites.keys()) this.reportLoad(id);
   }
 
-  reportTasks(id: ServiceId): void {
-    this.#parts.reports.tasks(id, this.#readyTasks(id));
+  /** @param errors each server's own, as read just after the site's servers */
+  reportTasks({ id, trial }: SiteOrder, errors: ReadonlyMap<string, number>): void {
+    const { processes, ownRequests, reports } = this.#parts;
+    const tasks = this.#readyTasks(id).toSorted();
+    reports.tasks(id, tasks, {
+      ...taskCountsOf(processes.current?.instance.serversOf(id) ?? [], tasks, errors),
+      ...(trial && { own: ownRequests.countsOf(id) }),
+      ...(trial?.isComparing && { isComparing: true }),
+    });
   }
 
   #reportCertificates({ sites, tls }: Wanted): void {

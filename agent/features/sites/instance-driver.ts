@@ -2,6 +2,7 @@
  * Follows one HAProxy process over its socket. Each step reads what the process has before it plans
  * a change, so a new skepd continues wherever the last one stopped.
  */
+
 import { readFile } from "node:fs/promises";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import {
@@ -23,6 +24,7 @@ import {
   removeEntry,
 } from "./haproxy/commands.ts";
 import { type FrameSummary, readSummary } from "./haproxy/configuration.ts";
+import { readFailures } from "./haproxy/failures.ts";
 import { type AdminSocket, CommandRefused } from "./haproxy/socket-driver.ts";
 import { SETTING } from "./haproxy/terms.ts";
 import { fitsCommand, missingFiles, planRemovals } from "./plan-certificates.ts";
@@ -150,6 +152,12 @@ export class Instance implements RunningFacts {
 
   async readService(id: ServiceId): Promise<void> {
     for (const backend of this.backendsOf(id)) await this.readServers(backend);
+  }
+
+  /** Returns each server's own errors. It asks HAProxy only if these sites have had any. */
+  async readErrors(ids: readonly ServiceId[]): Promise<ReadonlyMap<string, number>> {
+    const hasErrors = ids.some((id) => this.serversOf(id).some((one) => one.requests.errors > 0));
+    return hasErrors ? readFailures(await this.socket.ask("show table failures")) : new Map();
   }
 
   /** New servers come first and old ones go last, so that no route is ever without its tasks. */

@@ -58,6 +58,7 @@ const SITES_ROW = object({
   detours: list(object({ tasks: list(string), ...TARGET.fields, instead: TARGET })),
   sticky: boolean,
   newVersion: object({ after: integer(0, Number.MAX_SAFE_INTEGER), tasks: list(string) }),
+  trial: object({ new: list(string), old: list(string), isComparing: boolean }),
   strips: boolean,
   waitMs: integer(1, MAX_WAIT_MS),
   lost: list(string),
@@ -146,6 +147,13 @@ export function parseSitesOrder(document: unknown, key: string): SitesOrder {
       newVersion: {
         after: row.newVersion.after ?? 0,
         tasks: (row.newVersion.tasks ?? []) as readonly TaskId[],
+      },
+    }),
+    ...(row.trial && {
+      trial: {
+        new: (row.trial.new ?? []) as readonly TaskId[],
+        old: (row.trial.old ?? []) as readonly TaskId[],
+        ...(row.trial.isComparing && { isComparing: true }),
       },
     }),
     ...(row.strips && { strips: true }),

@@ -87,7 +87,7 @@ export function taskAt(serverName: string): UsedTask | undefined {
 }
 
 /** Returns where this host reaches the task's port, or undefined if it can't. */
-function endpointOf(
+export function endpointOf(
   { addresses, hostAddr, hostPorts }: NetworkMember,
   port: number,
 ): HostPort | undefined {
@@ -100,19 +100,30 @@ function protocolWords({ protocol }: Pick<Pool, "protocol">): readonly string[] 
   return protocol === "h2c" ? ["proto", "h2"] : [];
 }
 
+type Target = Pick<Pool, "port" | "protocol">;
+
+/** Says where each task serves the requests for `usual`. An outdated task may serve them nowhere. */
+export function targetsOf(
+  usual: Target,
+  detours: SiteOrder["detours"] = [],
+): (taskId: TaskId) => Target | undefined {
+  const elsewhere = new Map(
+    detours
+      .filter(({ port, protocol }) => port === usual.port && protocol === usual.protocol)
+      .flatMap(({ tasks: ids, instead }) => ids.map((id) => [id, instead] as const)),
+  );
+  return (taskId) => (elsewhere.has(taskId) ? elsewhere.get(taskId) : usual);
+}
+
 export function wantedServers(
-  { pool, isOrdered, members, canary, detours = [], sticky, backup }: PoolView,
+  { pool, isOrdered, members, canary, detours, sticky, backup }: PoolView,
   observed: readonly ObservedServer[],
 ): readonly WantedServer[] {
   if (!isOrdered) return [];
-  const elsewhere = new Map(
-    detours
-      .filter(({ port, protocol }) => port === pool.port && protocol === pool.protocol)
-      .flatMap(({ tasks: ids, instead }) => ids.map((id) => [id, instead] as const)),
-  );
+  const targetOf = targetsOf(pool, detours);
   const canaries = new Set(canary?.tasks);
   const tasks = members.flatMap((member) => {
-    const target = elsewhere.has(member.taskId) ? elsewhere.get(member.taskId) : pool;
+    const target = targetOf(member.taskId);
     const endpoint = member.ready && target ? endpointOf(member, target.port) : undefined;
     if (target === undefined || endpoint === undefined) return [];
     const { host, port } = endpoint;

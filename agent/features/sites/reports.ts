@@ -9,6 +9,7 @@ import {
   loadKey,
   MAX_REPORTED_TASKS,
   type SitesReport,
+  type TasksReport,
   tasksKey,
 } from "../../../shared/features/sites/sites-topic.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -16,6 +17,7 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
 
 type Load = Omit<LoadReport, "kind">;
+type Answers = Omit<TasksReport, "kind" | "ready">;
 
 const MAX_TEXT_LENGTH = 500;
 
@@ -47,10 +49,11 @@ export class Reports {
     this.#sites.report(EDGE_KEY, report && { ...report, problem });
   }
 
-  tasks(id: ServiceId, tasks: readonly TaskId[]): void {
+  /** @param answers has the counts in the order of `tasks` */
+  tasks(id: ServiceId, tasks: readonly TaskId[], answers: Answers = {}): void {
     this.#services.set(id, this.#services.get(id));
-    const ready = tasks.toSorted().slice(0, MAX_REPORTED_TASKS);
-    this.#sites.report(tasksKey(id), { kind: "tasks", ready });
+    const ready = tasks.slice(0, MAX_REPORTED_TASKS);
+    this.#sites.report(tasksKey(id), { kind: "tasks", ready, ...answers });
   }
 
   load(id: ServiceId, load: Load): void {

@@ -64,7 +64,7 @@ export interface WantedTls {
 
 export interface Wanted {
   readonly sites: ReadonlyMap<ServiceId, SiteOrder>;
-  /** The sites whose number of tasks follows their load. */
+  /** The sites whose number of tasks follows their load, and those whose update is judged. */
   readonly scaled: readonly ServiceId[];
   readonly pools: ReadonlySet<PoolKey>;
   /** The keys have the form `host/path/`. */
@@ -96,7 +96,7 @@ export function wantedOf(orders: Orders): Wanted {
       continue;
     }
     sites.set(order.id, order);
-    if (order.scales) scaled.push(order.id);
+    if (order.scales || order.trial) scaled.push(order.id);
     for (const route of cached(routesByOrder, order, () => keyedRoutesOf(order))) {
       pools.add(route.key);
       routes.set(route.prefix, route);

@@ -8,7 +8,16 @@
  */
 
 import type { Topic } from "../../domain/topic.ts";
-import { choice, conform, integer, list, object, refuse, string } from "../../util/document.ts";
+import {
+  boolean,
+  choice,
+  conform,
+  integer,
+  list,
+  object,
+  refuse,
+  string,
+} from "../../util/document.ts";
 import type { ServiceId, TaskId } from "../../util/ids.ts";
 import { plainLine } from "../../util/plain-text.ts";
 import type { Origin } from "./exception-labels.ts";
@@ -35,6 +44,8 @@ export interface SiteOrder {
    * gets another of its version. `after` tells one canary of the service from the next.
    */
   readonly newVersion?: { readonly after: number; readonly tasks: readonly TaskId[] };
+  /** Set while requests judge an update. The edge then reports the site's counts every second. */
+  readonly trial?: TrialOrder;
   /** Tasks get a request without its route's path. */
   readonly strips?: true;
   /** How long a request may wait for a task, if not for the usual time. */
@@ -51,6 +62,14 @@ export interface SiteOrder {
   readonly wakes: boolean;
   /** Tasks are being replaced. While none is ready, a request waits for one instead of a 503. */
   readonly holds: boolean;
+}
+
+/** Names a few running tasks of each version, for the edge's own requests. */
+export interface TrialOrder {
+  readonly new: readonly TaskId[];
+  readonly old: readonly TaskId[];
+  /** The new version is suspected. `canary` then divides the requests between the versions. */
+  readonly isComparing?: true;
 }
 
 /** Says who may enter a site. A visitor must pass each rule that is set. */
@@ -127,7 +146,16 @@ export interface EdgeReport {
 export interface TasksReport {
   readonly kind: "tasks";
   readonly ready: readonly TaskId[];
+  /** In the order of `ready`. Absent beyond `MAX_COUNTED_TASKS`. */
+  readonly counts?: readonly ReportedCounts[];
+  /** The edge's own requests to each version, during a trial. */
+  readonly own?: { readonly new: ReportedCounts; readonly old: ReportedCounts };
+  /** True if the edge divides the requests as a comparison asks. */
+  readonly isComparing?: true;
 }
+
+/** Counts from the start of HAProxy or skepd, so it may go back to 0. */
+export type ReportedCounts = readonly [answers: number, errors: number];
 
 /** One service's requests on this edge. The edge sends it once a second while it changes. */
 export interface LoadReport {
@@ -149,16 +177,27 @@ export const tasksKey = (id: ServiceId): string => `tasks/${id}`;
 export const loadKey = (id: ServiceId): string => `load/${id}`;
 
 export const MAX_REPORTED_TASKS = 1_000;
+/** With their counts, more tasks would not fit a report. */
+export const MAX_COUNTED_TASKS = 500;
 /** The leader keeps two reports of each edge for each of these services. */
 export const MAX_SITES = 10_000;
 
 const MAX_TEXT_LENGTH = 500;
 const COUNT = integer(0, Number.MAX_SAFE_INTEGER);
 const EDGE = object({ state: choice(...EDGE_STATES), version: string, problem: string });
-const TASKS = object({ ready: list(string) });
+const TASKS = object({
+  ready: list(string),
+  counts: list(list(COUNT)),
+  own: object({ new: list(COUNT), old: list(COUNT) }),
+  isComparing: boolean,
+});
 const LOAD = object({ open: COUNT, total: COUNT, errors: COUNT, held: COUNT });
 
 const shortLine = (text: string): string => plainLine(text, MAX_TEXT_LENGTH);
+
+function pairOf([answers = 0, errors = 0]: readonly number[] = []): ReportedCounts {
+  return [answers, errors];
+}
 
 function parseReport(document: unknown, key: string): SitesReport {
   if (key === EDGE_KEY) {
@@ -167,11 +206,17 @@ function parseReport(document: unknown, key: string): SitesReport {
     return { kind: "edge", state, version: shortLine(version), problem: shortLine(problem) };
   }
   if (key.startsWith("tasks/")) {
-    const { ready = [] } = conform(document, TASKS, "tasks");
+    const { ready = [], counts, own, isComparing } = conform(document, TASKS, "tasks");
     if (ready.length > MAX_REPORTED_TASKS || !ready.every((id) => /^[\w-]{1,64}$/.test(id))) {
       refuse("tasks.ready", `expected at most ${MAX_REPORTED_TASKS} ids of tasks`);
     }
-    return { kind: "tasks", ready: ready as readonly TaskId[] };
+    return {
+      kind: "tasks",
+      ready: ready as readonly TaskId[],
+      ...(counts && { counts: counts.map(pairOf) }),
+      ...(own && { own: { new: pairOf(own.new), old: pairOf(own.old) } }),
+      ...(isComparing && { isComparing }),
+    };
   }
   if (!key.startsWith("load/")) refuse("key", "expected edge, tasks/ID or load/ID");
   const { open = 0, total = 0, errors = 0, held = 0 } = conform(document, LOAD, "load");

@@ -1,9 +1,11 @@
 /** Writes the frontends of ports 443 and 80. Each concern's rules come from a file of their own. */
+
 import { UNKNOWN } from "../wanted.ts";
 import { CHALLENGE } from "./challenge.ts";
 import { CERTIFICATE_LIST } from "./commands.ts";
 import type { Frame } from "./configuration.ts";
 import { ENTRY_RULES, PATH_RULES } from "./entry-rules.ts";
+import { COUNT_FAILURES } from "./failures.ts";
 import { HEALTH } from "./health.ts";
 import { FIND_ROUTE, HAS_OWN_ROUTE, HAS_SETTINGS, ROUTE_BACKEND } from "./route-entry.ts";
 import { SET_STICKY_COOKIE } from "./sticky.ts";
@@ -57,6 +59,7 @@ const SITE_RULES = `# The maps and servers of a process that is stopping can't b
   ${TO_HTTPS} if ${CAME_BY_HTTP} { var(txn.route) -m found }
   http-response set-var(txn.bucket) date(0,ms),sub(txn.start),map_int_int(buckets.map)
   http-response track-sc0 be_id,mul(${BUCKETS_A_BACKEND}),add(txn.bucket) table responses
+  ${COUNT_FAILURES}
   http-response allow unless ${HAS_SETTINGS}
   ${ENTRY_RULES}
   ${PATH_RULES}

@@ -3,6 +3,7 @@
 import { REDIRECT, UNKNOWN } from "../wanted.ts";
 import type { Frame } from "./configuration.ts";
 import { VISITORS_TABLE } from "./entry-rules.ts";
+import { FAILURES_TABLE } from "./failures.ts";
 import { healthBackend } from "./health.ts";
 import { HANDOVER_SOCKET, HOST, NOT_FOUND, WILDCARD } from "./terms.ts";
 
@@ -22,6 +23,8 @@ backend successor
 
 backend responses
   stick-table type integer size 1m store conn_cnt
+
+${FAILURES_TABLE}
 
 ${VISITORS_TABLE}
 ${healthBackend(frame)}

@@ -8,9 +8,9 @@ import type { RequestCounts } from "../haproxy/answers.ts";
 
 /**
  * How the edge's own request has ended. `absent` is a 404 or 501, and `maintenance` a 503 with
- * `Retry-After`.
+ * `Retry-After`. `broken` is a connection that has ended without an answer.
  */
-export type Reply = "works" | "absent" | "maintenance" | "error" | "silent";
+export type Reply = "works" | "absent" | "maintenance" | "error" | "broken" | "silent";
 
 export type OutageCause = "maintenance" | "all-errors" | "all-waiting";
 
@@ -80,7 +80,7 @@ export class Outage {
       return;
     }
     for (const name of replies.keys()) this.#failed.add(name);
-    const failure = has("error") || has("absent") ? "all-errors" : "all-waiting";
+    const failure = has("error") || has("broken") || has("absent") ? "all-errors" : "all-waiting";
     this.#cause = has("maintenance") ? "maintenance" : failure;
     this.#roundsToAsking = ASKING_ROUNDS;
   }

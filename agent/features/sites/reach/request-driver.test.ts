@@ -44,7 +44,7 @@ test.each(["http", "h2c"])("over %s, it waits for 10 s", async (protocol) => {
   expect(await ask(protocol, () => clock.advance(10_000), clock)).toBe("silent");
 });
 
-test.each(["http", "h2c"])("over %s, a closed connection is an error", async (protocol) => {
+test.each(["http", "h2c"])("over %s, a closed connection is a broken answer", async (protocol) => {
   const drop = (request) => (request.stream?.session ?? request.socket).destroy();
-  expect(await ask(protocol, drop)).toBe("error");
+  expect(await ask(protocol, drop)).toBe("broken");
 });

@@ -1,7 +1,8 @@
 /** Sends a task the edge's own GET. It goes past HAProxy, so it needs no password and counts nowhere. */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
-import type { HttpRoute } from "../../../../shared/features/sites/route.ts";
+import { type HttpRoute, ROOT_PATH } from "../../../../shared/features/sites/route.ts";
+import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import { request } from "../../../../shared/node/owned/http.ts";
 import { connect } from "../../../../shared/node/owned/http2.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
@@ -11,6 +12,11 @@ import type { Reply } from "./outage.ts";
 
 const REQUEST_MS = 10_000;
 const HEADERS = { "user-agent": "Skep", accept: "*/*", "x-forwarded-proto": "https" };
+
+/** Returns the route as its tasks see it. */
+export function askedRouteOf(route: HttpRoute, { strips }: SiteOrder): HttpRoute {
+  return strips ? { ...route, path: ROOT_PATH } : route;
+}
 
 export async function askTask(
   { dial, clock, signal }: KnockPorts,
@@ -31,7 +37,7 @@ function replyOn(socket: Socket, route: HttpRoute, limit: AbortSignal): Promise<
   const createConnection = (): Socket => socket.resume();
   return new Promise((resolve) => {
     limit.addEventListener("abort", () => resolve("silent"));
-    const fail = (): void => resolve("error");
+    const fail = (): void => resolve("broken");
     if (protocol === "h2c") {
       connect(`http://${host}`, { createConnection })
         .request({ ":authority": host, ":path": path, ...HEADERS })

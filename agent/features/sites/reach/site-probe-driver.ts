@@ -1,9 +1,10 @@
 /** Gathers the evidence that this edge reaches each site's tasks, and reports it to the leader. */
+
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import { CLOSED_FIREWALL } from "../../../../shared/features/sites/reach.ts";
-import { ROOT_PATH } from "../../../../shared/features/sites/route.ts";
 import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import { cached } from "../../../../shared/util/cached.ts";
+import type { ServiceId } from "../../../../shared/util/ids.ts";
 import type { Probe } from "../../../capability/probe.ts";
 import type { ProxyCounts } from "../haproxy/answers.ts";
 import type { Instance } from "../instance-driver.ts";
@@ -13,7 +14,7 @@ import { type PoolKey, poolOf, type Wanted } from "../wanted.ts";
 import { type KnockPorts, knock } from "./knock-driver.ts";
 import type { Outage, Reply } from "./outage.ts";
 import { PoolReach, siteResult } from "./pool-reach.ts";
-import { askTask } from "./request-driver.ts";
+import { askedRouteOf, askTask } from "./request-driver.ts";
 import { Rounds } from "./rounds-driver.ts";
 
 export interface SiteProbeOptions extends KnockPorts {
@@ -39,16 +40,23 @@ export class SiteProbe {
     options.probe.skip(NO_SITES);
   }
 
-  /** The owner calls this after each pass. Each full reading of the meter makes a round. */
-  async follow(process: Followed | undefined, wanted: Wanted, mayBeClosed: boolean): Promise<void> {
+  /**
+   * The owner calls this after each pass. Each full reading of the meter makes a round.
+   * @returns the sites whose tasks have answered in that round
+   */
+  async follow(
+    process: Followed | undefined,
+    wanted: Wanted,
+    mayBeClosed: boolean,
+  ): Promise<readonly ServiceId[]> {
     const { probe } = this.#options;
     if (process === undefined) {
       probe.skip(wanted.sites.size === 0 ? NO_SITES : "HAProxy does not run");
       this.#pools.clear();
-      return;
+      return [];
     }
     const { instance, meter } = process;
-    if (meter.backends === undefined || meter.backends === this.#judged) return;
+    if (meter.backends === undefined || meter.backends === this.#judged) return [];
     this.#judged = meter.backends;
     const reader = cached(this.#rounds, instance, () => new Rounds(instance, meter.isInherited));
     const rounds = await reader.next(meter.backends, this.#pools);
@@ -72,6 +80,9 @@ export class SiteProbe {
       );
     }
     probe.report(results);
+    const hasAnswered = (backend: string): boolean =>
+      rounds.get(backend)?.servers.some(({ answered }) => answered > 0) === true;
+    return [...wanted.sites.keys()].filter((id) => instance.backendsOf(id).some(hasAnswered));
   }
 
   async #knock(pool: PoolReach, key: PoolKey, server: string): Promise<void> {
@@ -84,12 +95,12 @@ export class SiteProbe {
     if (outcome !== "unconnected") pool.noteKnock(server, outcome === "reacted");
   }
 
-  async #ask(outage: Outage, key: PoolKey, { routes, strips }: SiteOrder): Promise<void> {
+  async #ask(outage: Outage, key: PoolKey, site: SiteOrder): Promise<void> {
     const { port, protocol } = poolOf(key);
-    const route = routes.find((one) => one.port === port && one.protocol === protocol);
+    const route = site.routes.find((one) => one.port === port && one.protocol === protocol);
     if (route === undefined || this.#asking.has(outage) || this.#asking.size >= MAX_KNOCKS) return;
     this.#asking.add(outage);
-    const asked = strips ? { ...route, path: ROOT_PATH } : route;
+    const asked = askedRouteOf(route, site);
     const replies = outage.toAsk.map(async (server): Promise<readonly [string, Reply]> => {
       const task = taskAt(server);
       return [server, task ? await askTask(this.#options, task, asked) : "silent"];
