@@ -189,6 +189,7 @@ function writeImports(fields) {
     [/^VolumeFault$/, "../volumes/volume-identity.ts"],
     [/^TaskReason$/, "../task-reasons/reason.ts"],
     [/^(NodeReason|Sickness)$/, "../nodes/node-reason.ts"],
+    [/^UpdateRequests$/, "../specs/update-requests.ts"],
     [/^(UpdateReason|RevisionOrigin)$/, "../specs/update-reason.ts"],
     [/^Dependencies$/, "../labels/start-condition.ts"],
     [/^BindAddress$/, "../network/bind-address.ts"],

@@ -29,6 +29,7 @@ import {
   type Ending,
   type Evidence,
 } from "./report.ts";
+import { sayRequests } from "./requests.ts";
 import type { Snapshot } from "./snapshot.ts";
 import {
   awaitedOf,
@@ -118,6 +119,10 @@ export async function awaitStack(
     const heads =
       stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
     say(context, [...heads, ...addressLines(reaches), ""].join("\n"));
+    for (const { ID, Action } of result.Changes) {
+      const service = Action === "none" ? undefined : services.get(ID);
+      if (service !== undefined) sayRequests(context, service);
+    }
     const delay = delayLine(watch.delays, snapshot);
     if (delay !== undefined) context.note(`${delay}\n`);
     for (const warning of await readSiteWarnings(context, snapshot)) {

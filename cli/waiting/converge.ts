@@ -13,6 +13,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { withoutRoute } from "../connection/api-client.ts";
 import type { CliContext } from "../context/context.ts";
 import { adviceLines } from "./problem-text.ts";
+import { failedRequestsOf, sayRequests } from "./requests.ts";
 import {
   countArrived,
   isWanted,
@@ -190,6 +191,9 @@ export async function waitUntilConverged(
       line.say(text, isWarning),
     );
     line.show("verify: Service converged");
+    line.end();
+    if (!wait.quiet || service.UpdateStatus?.SkepRequests?.verdict === "worse")
+      sayRequests(context, service);
   } catch (error) {
     if (context.signal.aborted) {
       throw new CliError(EXIT.interrupted, "The operation continues in the background.");
@@ -227,7 +231,9 @@ async function follow(
     }
     rolledBack ||= progress.rolledBack;
     const isBack = isUndone(service, wait) || (done && (await wasUndone(context, service, wait)));
-    if (isBack) rolledBack ||= rollbackReason(tasks);
+    const rates = failedRequestsOf(service);
+    if (isBack)
+      rolledBack ||= rates ? `update rolled back because ${rates}` : rollbackReason(tasks);
     if (rolledBack !== "" && done) {
       throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
     }

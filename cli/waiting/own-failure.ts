@@ -2,13 +2,15 @@
 
 import { apiReason } from "../api/api-verdict.ts";
 import type { Ending } from "./report.ts";
+import { failedRequestsOf } from "./requests.ts";
 import type { MarkedTask } from "./rollout.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hasCrashed, mustComplete, runs } from "./snapshot.ts";
 
 /**
- * True if a new task of a service that the command has changed has failed, or if none has become
- * healthy in time. A lost node, a slow pull or a long update says nothing against the version.
+ * True if a new task of a service that the command has changed has failed or fails its requests,
+ * or if none has become healthy in time. A lost node, a slow pull or a long update says nothing
+ * against the version.
  */
 export function isOwnFailure(ending: Ending): boolean {
   const { result, progress } = ending;
@@ -21,6 +23,7 @@ function hasFailed({ id, state, task, replacedBy }: ServiceProgress, ending: End
   const { snapshot, progress } = ending;
   if (replacedBy === "rollback") return true;
   const service = snapshot.services.get(id);
+  if (service !== undefined && failedRequestsOf(service) !== undefined) return true;
   if (service === undefined || task === undefined || !task.isUpToDate) return false;
   const isCrash = hasCrashed(task, service.Spec);
   // A server fails too by an exit with 0, or by listening at the wrong address.

@@ -3,7 +3,9 @@
 import type { StackChange } from "../../shared/domain/api/stack.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
+import { mayKeepReserve } from "../../shared/domain/specs/reserve.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import { writesData } from "../../shared/domain/specs/update-order.ts";
 import { isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
 import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
 import { describeGap, type NodeOf } from "../../shared/domain/verdict/replicas.ts";
@@ -12,6 +14,7 @@ import { describeEnd, describeWait } from "../../shared/domain/verdict/task-word
 import type { Instant } from "../../shared/util/clock.ts";
 import { serviceFacts, taskFacts, wasStopped } from "../api/api-verdict.ts";
 import { isReplaced } from "./replaced.ts";
+import { failedRequestsOf } from "./requests.ts";
 import type { MarkedTask } from "./rollout.ts";
 import { countArrived, type Obstacle, obstacleOf, type Rollout, rolloutOf } from "./rollout.ts";
 import {
@@ -127,6 +130,7 @@ export function judgeService(
     crashing(input) ??
     misbound(input) ??
     paused(input) ??
+    suspected(input) ??
     underWay(input) ??
     asleep(input) ??
     arrived(input);
@@ -165,6 +169,8 @@ function rolledBack(input: Input): Judgement | undefined {
   // Only an automatic rollback drops the previous spec.
   const isAutomatic = change.Action === "update" && service.PreviousSpec === undefined;
   if (isBack(watch.first?.services.get(change.ID)) && !isAutomatic) return undefined;
+  const rates = failedRequestsOf(service);
+  if (rates !== undefined) return { state: "failed", text: `its update was rolled back: ${rates}` };
   const task = service.PreviousSpec === undefined ? lastCrash(input) : input.crashes.at(-1)?.task;
   const cause = task ? `a new task ${endOf(task)}` : service.UpdateStatus?.Message;
   return { state: "failed", text: `its update was rolled back: ${cause}`, task };
@@ -236,11 +242,24 @@ function paused(input: Input): Judgement | undefined {
   const hasOldTasks = service.tasks.some(
     (task) => !task.isUpToDate && task.DesiredState === "running",
   );
+  if (reason?.kind === "more-errors") {
+    const task = rollout.running[0] ?? service.tasks.findLast(({ isUpToDate }) => isUpToDate);
+    const back =
+      hasOldTasks && !writesData(service.Spec)
+        ? ". The version before takes its requests back"
+        : "";
+    return { state: "failed", text: `its update is paused: ${reason.detail}${back}`, task };
+  }
   const isStuck = hasOldTasks || rollout.outdated > 0;
   if (!isStuck && (isByTask || !hasGaps)) return undefined;
   const task = isByTask ? (taskOf(input, reason.taskId) ?? lastCrash(input)) : undefined;
   const text = task ? `its update is paused: a new task ${endOf(task)}` : message;
   return { state: "failed", text, task };
+}
+
+function suspected({ service }: Input): Judgement | undefined {
+  if (service.UpdateStatus?.SkepRequests?.verdict !== "suspected") return undefined;
+  return { state: "waiting", text: "fails some requests; comparing it with the version before" };
 }
 
 function underWay(input: Input): Judgement | undefined {
@@ -326,8 +345,12 @@ function arrived(input: Input): Judgement {
   // The managers still watch the new tasks, and may yet roll them back.
   const isMonitored = ["updating", "rollback_started"].includes(service.UpdateStatus?.State ?? "");
   if (isMonitored) return { state: "waiting", ...watched };
-  const old = service.tasks.some((task) => !task.isUpToDate && isAlive(task, snapshot));
-  if (old && now < settledAt(input) + DRAIN_MS)
+  const old = service.tasks.filter((task) => !task.isUpToDate && isAlive(task, snapshot));
+  // A site's reserve has had no requests since the watch began, and was told to stop at its end.
+  const reserves = Number(
+    service.UpdateStatus?.SkepRequests !== undefined && mayKeepReserve(service.Spec),
+  );
+  if (old.length > reserves && now < settledAt(input) + DRAIN_MS)
     return { state: "settling", text: "runs; waits for the end of its old tasks" };
   return { state: "done", text: isRunning ? "running" : text };
 }

@@ -16,7 +16,6 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
-import { mayStartJointly } from "../../shared/domain/specs/joint-start.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
@@ -47,7 +46,7 @@ import {
 } from "./network-wire.ts";
 import { OverdueTasks } from "./overdue-tasks.ts";
 import type { NetworkAck } from "./parse-message.ts";
-import { isStandby, ServingTasks } from "./serving-tasks.ts";
+import { isStandby, restsReserve, ServingTasks } from "./serving-tasks.ts";
 import { SharedAddresses } from "./shared-addresses.ts";
 
 const NONE: readonly never[] = [];
@@ -233,8 +232,8 @@ export class NetworkView {
   #noteMembers(id: TaskId, before: Task | undefined, after: Task | undefined): void {
     const known = after ?? before;
     const node = after && this.#nodes.get(after.nodeId);
-    const spec = known && this.#services.get(known.serviceId)?.service.spec;
-    const keepsReserve = spec !== undefined && mayStartJointly(spec);
+    const service = known && this.#services.get(known.serviceId)?.service;
+    const keepsReserve = service !== undefined && restsReserve(service);
     const serving = known ? this.#serving.put(known, after, node, keepsReserve) : NONE;
     for (const otherId of [...serving, ...this.#shared.put(id, before, after)]) {
       const other = this.#tasks.get(otherId);
@@ -386,6 +385,7 @@ export class NetworkView {
       service !== undefined &&
       after?.spec === service.spec &&
       after.endpoint === service.endpoint &&
+      restsReserve(after) === restsReserve(service) &&
       after.migration?.stage === service.migration?.stage
     )
       return;
@@ -395,7 +395,7 @@ export class NetworkView {
     else {
       const row = serviceRow(after, networkIds);
       this.#services.set(id, { service: after, row, networkIds });
-      if (service && mayStartJointly(service.spec) !== mayStartJointly(after.spec))
+      if (service && restsReserve(service) !== restsReserve(after))
         for (const task of this.#serving.tasksOf(id)) this.#noteMembersAgain(task);
       if (isSame(before?.row, row)) return;
     }

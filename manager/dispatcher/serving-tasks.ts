@@ -6,11 +6,13 @@
  * no healthy node has one. A task that fails its traffic check gets none. Nor does an old task that
  * an update keeps in reserve, as long as its successor is healthy.
  */
+
 import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import { hasFailingEngineDisk } from "../../shared/domain/nodes/node-sickness.ts";
-import type { Node, Task } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { mayKeepReserve } from "../../shared/domain/specs/reserve.ts";
 import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { SetMap } from "../../shared/util/set-map.ts";
 import { isLeaving } from "./network-wire.ts";
@@ -92,8 +94,14 @@ export class ServingTasks {
   }
 }
 
-function slotOf({ serviceId, slot }: Task): string {
-  return `${serviceId} ${slot}`;
+/** False while errors put the new version in doubt, because the reserve then serves beside it. */
+export function restsReserve({ spec, updateStatus }: Service): boolean {
+  const verdict = updateStatus?.requests?.verdict;
+  return verdict !== "suspected" && verdict !== "worse" && mayKeepReserve(spec);
+}
+
+function slotOf({ serviceId, slot, nodeId }: Task): string {
+  return `${serviceId} ${slot || nodeId}`;
 }
 
 /** Returns undefined for a task that gets no connections in any case. */

@@ -171,6 +171,7 @@ function renderUpdateStatus(status: UpdateStatus): object {
     ...(status.completedMs !== undefined && { CompletedAt: timestamp(status.completedMs) }),
     Message: status.message,
     ...(status.reason && { SkepReason: status.reason }),
+    ...(status.requests && { SkepRequests: status.requests }),
   };
 }
 

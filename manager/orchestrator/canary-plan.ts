@@ -9,6 +9,7 @@ import { fallbackFor } from "./fallback.ts";
 import { servedTo } from "./hold.ts";
 import { CANARY_WAIT_LABEL } from "./labels.ts";
 import { endedByItself, updateRulesOf } from "./policy.ts";
+import { isSuspected } from "./request-verdict.ts";
 import { hasArrived } from "./turns.ts";
 import { hasNode } from "./unplaced.ts";
 import { becauseOf, failUpdate, putService, withStatus } from "./update-status.ts";
@@ -100,11 +101,11 @@ export function planWaitingCanary(
   const since = isHealthy ? plan.waitingSince(known ?? now) : undefined;
   const waitMs = canaryWaitMs(service.spec);
   if (since !== undefined && waitMs !== undefined) {
-    if (now >= since + waitMs) {
+    if (now < since + waitMs) plan.wake(since + waitMs);
+    else if (!isSuspected(plan, service)) {
       putService(plan, service, promoted(service, now));
       return;
     }
-    plan.wake(since + waitMs);
   }
   if (service.updateStatus?.state === "paused" && since === known) return;
   const canary = {

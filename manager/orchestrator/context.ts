@@ -5,6 +5,7 @@ import { absenceOf, isAnswering, isUnreachable } from "../../shared/domain/nodes
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
+import type { UpdateRequests } from "../../shared/domain/specs/update-requests.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
@@ -29,6 +30,13 @@ import type { Dependent } from "./stop-order.ts";
 
 /** The state that a service's tasks are to reach. */
 export type Goal = "running" | "complete";
+
+export interface RequestVerdicts {
+  /** Undefined unless requests judge the service's present update. */
+  verdictOf(service: Service, now: Instant): UpdateRequests | undefined;
+  /** True if a version that had more errors than the one before has none too many now. */
+  hasCalmed(service: Service, now: Instant): boolean;
+}
 
 export interface PlanContext extends FailoverContext {
   readonly rng: Rng;
@@ -60,6 +68,7 @@ export interface PlanContext extends FailoverContext {
   readonly usage?: UsageReader | undefined;
   /** Counts the services whose tasks an update has yet to replace. */
   readonly countUpdates?: () => number;
+  readonly requestVerdicts?: RequestVerdicts | undefined;
   /** See `RECENT_LOADS`. */
   readonly recentLoadOf?: ((task: Task) => number | undefined) | undefined;
 }

@@ -7,7 +7,7 @@ import { isOnNode, isTerminal } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../volumes/home.ts";
 import type { Plan } from "./context.ts";
 import { hasUpdateEnded } from "./history.ts";
-import { isJob, isPaused, shouldRestart, updateRulesOf } from "./policy.ts";
+import { hasFailedByRequests, isJob, isPaused, shouldRestart, updateRulesOf } from "./policy.ts";
 
 /**
  * True if the task's update is start-first, and the task has neither worked nor taken the place
@@ -65,5 +65,5 @@ export function fallbackFor(plan: Plan, service: Service, ended: Task): Task | u
     ?.tasks.some(
       (one) => one.status.state === "rejected" && one.specVersion === service.specVersion,
     );
-  return wasRejected === true || plan.isUnproven ? task : undefined;
+  return wasRejected === true || hasFailedByRequests(service) || plan.isUnproven ? task : undefined;
 }

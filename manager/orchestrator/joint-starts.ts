@@ -1,16 +1,14 @@
 /**
  * Decides how many successors of a service start at once, by the memory that the nodes have
- * measured, and which old task stays in reserve meanwhile.
+ * measured.
  */
 
-import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { Service } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { maxJointStarts } from "../../shared/domain/specs/joint-start.ts";
-import { isWanted } from "../../shared/domain/task-state.ts";
 import { isHeldBack } from "./canary.ts";
 import type { Plan } from "./context.ts";
 import { isLost } from "./policy.ts";
-import type { Slot } from "./service-view.ts";
 
 /** A starting program may need more than one that has run for a while, and so may a new version. */
 const HEADROOM = 2;
@@ -34,22 +32,4 @@ export function jointStartsOf({ context }: Plan, service: Service, tasks: number
     count = Math.min(count, Math.floor((usage?.freeBytesOn(node.id, now) ?? 0) / neededBytes));
   }
   return Math.max(1, count);
-}
-
-/**
- * True if the slot has the last old task that runs. Successors that start together also crash
- * together, so that task stays until its successor has been watched. It gets no new connections
- * while its successor serves: see ../dispatcher/serving-tasks.ts.
- */
-export function hasLastOldTask(plan: Plan, slot: Slot): boolean {
-  const { view, context } = plan;
-  const isOld = (task: Task): boolean =>
-    isWanted(task) &&
-    task.status.state === "running" &&
-    !isLost(context.nodes.get(task.nodeId)) &&
-    view.isDirty(task, context.nodes);
-  // This plan may have stopped the old task of a slot that it changes.
-  const keepsOne = (key: string): boolean =>
-    key !== slot.key && !plan.changed.has(key) && view.slots.get(key)?.tasks.some(isOld) === true;
-  return slot.tasks.some(isOld) && !view.stale.values().some(keepsOne);
 }

@@ -166,6 +166,10 @@ export function automaticallyRolledBack(
   const { previousSpec, previousSpecVersion, previousRegistryAuth, ...rest } = back.service;
   const cause = `failed update, ${back.revision.cause}`;
   const revision = { ...back.revision, cause, origin: "automatic-rollback" } as const;
+  const { requests } = service.updateStatus ?? {};
+  // The rollback's status outlasts its reason, and still says which requests have failed.
+  if (reason.kind === "more-errors" && requests && rest.updateStatus)
+    return { service: { ...rest, updateStatus: { ...rest.updateStatus, requests } }, revision };
   if (!isSkipped(rest)) return { service: rest, revision };
   // No task will run, so no other state would end a client's wait with the failure.
   const updateStatus = { state: "rollback_paused", startedMs: now, message, reason } as const;

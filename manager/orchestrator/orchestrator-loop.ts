@@ -20,6 +20,7 @@ import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-act
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { NEW_TASKS_A_WRITE, RECENT_LOADS } from "./replicated.ts";
+import { REQUEST_VERDICTS } from "./request-verdict.ts";
 import { LACKS_VOLUMES } from "./slot-rescue.ts";
 import { Wakeups } from "./wakeups.ts";
 
@@ -206,6 +207,7 @@ export class OrchestratorLoop {
       },
       lacksVolumes: this.#options.views?.read(LACKS_VOLUMES),
       recentLoadOf: this.#options.views?.read(RECENT_LOADS),
+      requestVerdicts: this.#options.views?.read(REQUEST_VERDICTS),
       usage: this.#options.usage,
       countUpdates: () => this.#view.countUpdates(),
       maxSlots: this.#shares.get(id),

@@ -7,6 +7,7 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { mayStartJointly } from "../../shared/domain/specs/joint-start.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
+import { mayKeepReserve } from "../../shared/domain/specs/reserve.ts";
 import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { hasUnseenExit, isOwnFailure } from "../../shared/domain/tasks/interrupted.ts";
@@ -114,6 +115,8 @@ export interface UpdateRules {
   readonly parallelism: number;
   /** Then joint-starts.ts decides in place of `parallelism`. */
   readonly mayStartJointly: boolean;
+  /** The last old task stays until its successor has been watched. */
+  readonly keepsReserve: boolean;
   readonly delayMs: number;
   readonly failureAction: "pause" | "continue" | "rollback";
   readonly monitorMs: number;
@@ -138,6 +141,7 @@ export function updateRulesOf(
   return {
     parallelism: config.Parallelism ?? DEFAULTS.update.Parallelism,
     mayStartJointly: startFirst && field === "UpdateConfig" && mayStartJointly(service.spec),
+    keepsReserve: startFirst && field === "UpdateConfig" && mayKeepReserve(service.spec),
     delayMs: (config.Delay ?? 0) / NS_PER_MS,
     failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
     monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NS_PER_MS,
@@ -147,8 +151,17 @@ export function updateRulesOf(
   };
 }
 
+/** How long an update watches a new task. */
+export function monitorMs(rules: UpdateRules): number {
+  return rules.delayMs >= rules.monitorMs ? rules.delayMs + 1_000 : rules.monitorMs;
+}
+
 export function isPaused({ updateStatus }: Service): boolean {
   return updateStatus?.state === "paused" || updateStatus?.state === "rollback_paused";
+}
+
+export function hasFailedByRequests({ updateStatus }: Service): boolean {
+  return updateStatus?.state === "paused" && updateStatus.reason?.kind === "more-errors";
 }
 
 /** How many tasks a slot keeps. */

@@ -11,16 +11,30 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
+import { hasFailedByRequests } from "./policy.ts";
 import { hasArrived } from "./turns.ts";
 import { putService, withStatus } from "./update-status.ts";
 
 /** Longer than the runs of most crash loops. */
 const PROVEN_MS = 60_000;
 
+const CALM_LOOK_MS = 5_000;
+
+/** With no old task left, the errors may have had another cause. The update completes when they end. */
+function planCalming(plan: Plan, service: Service): void {
+  const { now, requestVerdicts } = plan.context;
+  if (requestVerdicts?.hasCalmed(service, now) !== true) plan.wake(now + CALM_LOOK_MS);
+  else putService(plan, service, withStatus(service, "completed", "update completed", now));
+}
+
 /** @param service is paused */
 export function planRecovery(plan: Plan, service: Service): void {
   const { spec, canary, updateStatus } = service;
   const { slots, stale } = plan.view;
+  if (hasFailedByRequests(service)) {
+    if (canary === undefined && stale.size === 0) planCalming(plan, service);
+    return;
+  }
   if (labelOf(spec, START_TIMEOUT_LABEL) === undefined || !isInStack(spec)) return;
   if (canary !== undefined || stale.size > 0 || slots.size === 0) return;
   if (!isUpdateFailure(updateStatus?.reason)) return;

@@ -11,7 +11,7 @@ import { wayOpenedBy } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import type { Plan } from "./context.ts";
-import { withVersion } from "./history.ts";
+import { isFinished, withVersion } from "./history.ts";
 import { automaticallyRolledBack } from "./next-spec.ts";
 import { runsToAnEnd } from "./one-shot.ts";
 import { type UpdateRules, updateRulesOf } from "./policy.ts";
@@ -28,9 +28,22 @@ export function withStatus(
   reason?: UpdateReason,
 ): Service {
   const startedMs = service.updateStatus?.startedMs ?? now;
-  const updateStatus = { state, startedMs, message, ...(reason && { reason }) };
+  const { requests: stored } = service.updateStatus ?? {};
+  // Only an update that goes on compares its versions.
+  const goesOn = state === "updating" || reason?.kind === "canary-waits";
+  const requests = stored?.verdict === "suspected" && !goesOn ? undefined : stored;
+  const why = { ...(reason && { reason }), ...(requests && { requests }) };
+  const updateStatus = { state, startedMs, message, ...why };
   if (!ENDED.has(state)) return { ...service, updateStatus };
   return { ...finished(service), updateStatus: { ...updateStatus, completedMs: now } };
+}
+
+/** Adds what a site's requests say about its update now. */
+export function withRequests({ context }: Plan, service: Service): Service {
+  const { updateStatus: status } = service;
+  if (status === undefined) return service;
+  const requests = context.requestVerdicts?.verdictOf(service, context.now);
+  return requests ? { ...service, updateStatus: { ...status, requests } } : service;
 }
 
 /** Continues a paused update. Its timeout counts from now. */
@@ -53,6 +66,21 @@ export function putService(plan: Plan, service: Service, after: Service): void {
   plan.act({ table: "service", kind: "update", before: service, after });
 }
 
+export function complete(plan: Plan, service: Service): void {
+  const state = service.updateStatus?.state;
+  if (state === "updating") setStatus(plan, service, "completed", "update completed");
+  else if (state === "rollback_started") {
+    setStatus(plan, service, "rollback_completed", "rollback completed");
+  }
+  // The change replaced no task.
+  else if (!isFinished(service)) putService(plan, service, finished(service));
+}
+
+export function setStatus(plan: Plan, service: Service, state: UpdateState, message: string): void {
+  const judged = withRequests(plan, service);
+  putService(plan, service, withStatus(judged, state, message, plan.context.now));
+}
+
 /** Pauses or rolls back, as the rules for failures say. */
 export function failUpdate(
   plan: Plan,
@@ -62,6 +90,7 @@ export function failUpdate(
 ): void {
   const { now } = plan.context;
   const because = `${failure.kind === "task-failed" ? "due to" : "because"} ${failureText(failure)}`;
+  const judged = failure.kind === "more-errors" ? withRequests(plan, service) : service;
   const isBack = service.updateStatus?.state === "rollback_started";
   const goesBack = failureAction === "rollback" && service.previousSpec !== undefined;
   const obstacle = goesBack ? whyNotBack(plan, service) : undefined;
@@ -72,14 +101,14 @@ export function failUpdate(
       withStatus(service, "rollback_paused", `rollback paused ${because}`, now, failure),
     );
   } else if (goesBack && obstacle === undefined) {
-    const back = automaticallyRolledBack(service, now, `update rolled back ${because}`, failure);
+    const back = automaticallyRolledBack(judged, now, `update rolled back ${because}`, failure);
     plan.act(
       { table: "service", kind: "update", before: service, after: back.service },
       { table: "specRevision", kind: "create", after: back.revision },
     );
   } else {
     const message = `update paused ${because}${obstacle === undefined ? "" : `. ${obstacle}`}`;
-    const paused = withStatus(service, "paused", message, now, failure);
+    const paused = withStatus(judged, "paused", message, now, failure);
     // After a failure, a canary does not go on by itself.
     const isWaiting = service.canary?.phase === "waiting";
     putService(plan, service, isWaiting ? { ...paused, canary: { phase: "replacing" } } : paused);

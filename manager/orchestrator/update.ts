@@ -2,7 +2,7 @@
 
 import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.ts";
-import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
@@ -19,26 +19,29 @@ import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { lastWorking } from "./fallback.ts";
-import { isFinished } from "./history.ts";
-import { hasLastOldTask, jointStartsOf } from "./joint-starts.ts";
+import { jointStartsOf } from "./joint-starts.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
   endedByItself,
   furthest,
   isPaused,
+  monitorMs,
   restartRulesOf,
   type UpdateRules,
   updateRulesOf,
 } from "./policy.ts";
 import { planRecovery } from "./recovery.ts";
+import { isSuspected, planRequestVerdict } from "./request-verdict.ts";
+import { keepsOldTask } from "./reserve.ts";
+import { planRetreat } from "./retreat.ts";
 import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
 import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { awaitedBy, hasArrived, rankOf, takeTurn, waitsForTurnOf } from "./turns.ts";
 import { countUnplaced, hasNode, servesAlone } from "./unplaced.ts";
 import { lastArrivalOf, newUpdateRun, type UpdateRun } from "./update-run.ts";
-import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
+import { becauseOf, complete, failUpdate, setStatus } from "./update-status.ts";
 
 interface Input {
   readonly plan: Plan;
@@ -76,8 +79,13 @@ export function planUpdate(
     if (view.serve) stale.sort((a, b) => rankOf(plan, a) - rankOf(plan, b));
     return isHeldBack(service) ? chooseCanary(plan, service, stale) : stale;
   };
+  if (planRequestVerdict(plan, service)) {
+    for (const key of touched) plan.wake(plan.context.now, key);
+    return;
+  }
   if (isWaiting) planWaitingCanary(plan, service, touched, staleKeys);
   else if (isPaused(service)) planRecovery(plan, service);
+  planRetreat(plan, service, mayUpdate);
   if (isWaiting || isPaused(service)) return;
   if (view.update === undefined && view.stale.size === 0 && !ONGOING.has(state)) {
     complete(plan, service);
@@ -104,6 +112,7 @@ export function planUpdate(
     input.run.made.set(id, null);
   }
   if (maybeTimeOut(input, touched)) return;
+  if (isSuspected(plan, service)) return;
   startSlots(input, staleKeys, mayUpdate);
   if (maybeGiveUp(input) || maybeFailMove(input)) return;
   if (service.updateStatus === undefined) {
@@ -145,10 +154,6 @@ function isAway({ context }: Plan, { nodeId }: Task): boolean {
 
 function byKey(a: string, b: string): number {
   return Number(a) - Number(b) || (a < b ? -1 : a > b ? 1 : 0);
-}
-
-function monitorMs(rules: UpdateRules): number {
-  return rules.delayMs >= rules.monitorMs ? rules.delayMs + 1_000 : rules.monitorMs;
 }
 
 /**
@@ -249,7 +254,7 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
     run.resting.has(key) ? [] : slotTasks(key).filter((task) => task.id === id),
   );
   // The watch of a task beside its reserve may be longer than the timeout.
-  if (rules.mayStartJointly && waiting.every((task) => hasArrived(service, task))) return false;
+  if (rules.keepsReserve && waiting.every((task) => hasArrived(service, task))) return false;
   waiting.sort((a, b) => a.meta.createdMs - b.meta.createdMs);
   const [oldest, newest] = [waiting[0], waiting.at(-1)];
   if (oldest === undefined || newest === undefined) return false;
@@ -317,16 +322,9 @@ function settle(input: Input, slot: Slot, task: Task): void {
   if (!gone && isOnItsWay(service, task)) return;
   // Start-first: the old tasks may stop now.
   const relieves = task.status.state === "running" || hasEndedWell(plan, service, run, task);
-  if (relieves && !gone && (keepsReserve(input, slot, task) || !stopOutdated(plan, slot))) return;
+  if (relieves && !gone && (keepsOldTask(plan, input, slot, task) || !stopOutdated(plan, slot)))
+    return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now);
-}
-
-/** True while the slot's old task stays beside `next`, which has arrived. */
-function keepsReserve({ plan, rules, run }: Input, slot: Slot, next: Task): boolean {
-  if (!rules.mayStartJointly || !hasLastOldTask(plan, slot)) return false;
-  const until = plan.waitingSince(run.made.get(next.id) ?? next.meta.updatedMs) + monitorMs(rules);
-  if (plan.context.now < until) plan.wake(until, slot.key);
-  return plan.context.now < until;
 }
 
 /**
@@ -438,7 +436,7 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const kept = present(clean) ?? clean[0];
   if (kept !== undefined) {
     const runs = hasArrived(service, kept) && !isAway(plan, kept);
-    if (runs && !rules.mayStartJointly) stopOutdated(plan, slot);
+    if (runs && !rules.keepsReserve) stopOutdated(plan, slot);
     else if (!rules.startFirst) stopOutdated(plan, slot, (task) => !isAtWork(task));
     run.inFlight.set(slot.key, kept.id);
     plan.wake(now, slot.key);
@@ -464,7 +462,7 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
     run.idleSince = null;
     return;
   }
-  run.idleSince ??= rules.mayStartJointly ? lastArrivalOf(run, plan.context.now) : plan.context.now;
+  run.idleSince ??= rules.keepsReserve ? lastArrivalOf(run, plan.context.now) : plan.context.now;
   const doneAt = plan.waitingSince(run.idleSince) + monitorMs(rules);
   if (plan.context.now < doneAt) {
     plan.wake(doneAt);
@@ -476,18 +474,4 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
   if (returned.length > 0) return;
   plan.view.update = undefined;
   complete(plan, service);
-}
-
-function complete(plan: Plan, service: Service): void {
-  const state = service.updateStatus?.state;
-  if (state === "updating") setStatus(plan, service, "completed", "update completed");
-  else if (state === "rollback_started") {
-    setStatus(plan, service, "rollback_completed", "rollback completed");
-  }
-  // The change replaced no task.
-  else if (!isFinished(service)) putService(plan, service, finished(service));
-}
-
-function setStatus(plan: Plan, service: Service, state: UpdateState, message: string): void {
-  putService(plan, service, withStatus(service, state, message, plan.context.now));
 }

@@ -684,6 +684,8 @@ export namespace skep {
 
             reasonJson: Uint8Array;
 
+            requestsJson: Uint8Array;
+
             static encode(message: skep.v1.UpdateStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateStatus & skep.v1.UpdateStatus.$Shape;
@@ -702,6 +704,8 @@ export namespace skep {
                 message?: (string|null);
 
                 reasonJson?: (Uint8Array|null);
+
+                requestsJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }

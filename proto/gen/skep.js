@@ -2066,6 +2066,8 @@ export const skep = $root.skep = (() => {
 
             UpdateStatus.prototype.reasonJson = $util.newBuffer([]);
 
+            UpdateStatus.prototype.requestsJson = $util.newBuffer([]);
+
             UpdateStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -2083,6 +2085,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.message);
                 if (message.reasonJson != null && $Object.hasOwnProperty.call(message, "reasonJson") && message.reasonJson.length)
                     writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.reasonJson);
+                if (message.requestsJson != null && $Object.hasOwnProperty.call(message, "requestsJson") && message.requestsJson.length)
+                    writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.requestsJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2159,6 +2163,15 @@ export const skep = $root.skep = (() => {
                                 message.reasonJson = value;
                             else
                                 delete message.reasonJson;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.requestsJson = value;
+                            else
+                                delete message.requestsJson;
                             continue;
                         }
                     }

@@ -112,12 +112,13 @@ function liveUpdate({
   previousSpecVersion: replaces,
 }: Service): LiveUpdate | undefined {
   if (updateStatus === undefined) return undefined;
-  const { state, startedMs, completedMs, message, reason } = updateStatus;
+  const { state, startedMs, completedMs, message, reason, requests } = updateStatus;
   return {
     state,
     startedMs,
     message,
     ...(reason && { reason }),
+    ...(requests && { requests }),
     ...(completedMs !== undefined && { completedMs }),
     ...(canary !== undefined && { canary: canary.phase }),
     ...(replaces !== undefined && { replaces }),

@@ -16,6 +16,7 @@ import { grantExceptions } from "./rules/exceptions.ts";
 import { siteRuleFindings } from "./rules/problems.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
 import { startSites } from "./sites-loop.ts";
+import { trialFamilies } from "./trial/metrics.ts";
 
 const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 
@@ -36,5 +37,8 @@ export const SITES: ManagerFeature = {
     "set-access-log": setAccessLog,
     "set-http-trust": setTrust,
   },
+  metrics: () => ({
+    families: (tx, isLeader, now, views) => (isLeader ? trialFamilies(tx, now, views) : []),
+  }),
   serviceEvent: (before, after) => changeOf("http", placesText(before), placesText(after)),
 };

@@ -26,6 +26,7 @@ import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { ownerOf } from "./claims.ts";
 import { rulesOf } from "./rules/in-force.ts";
+import { trialOrderOf } from "./trial/judged.ts";
 
 export interface SitePlan {
   /** Undefined if the service has no place of its own. */
@@ -73,6 +74,7 @@ export function planSite(
     routes,
     redirects,
     ...(newVersion && percent !== undefined && { canary: { tasks: newVersion.tasks, percent } }),
+    ...trialOrderOf(tx, service, newVersion && percent),
     ...(isSticky(service, versions) && { sticky: true }),
     ...(newVersion && { newVersion }),
     ...(labelOf(spec, STRIP_LABEL) === "on" && { strips: true }),

@@ -17,11 +17,15 @@ import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
+import { REQUEST_VERDICTS } from "../../orchestrator/request-verdict.ts";
 import { runDuty } from "../../store/duty.ts";
+import { sitesIn } from "../../store/sites.ts";
+import type { ReadTx } from "../../store/types.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { RequestCounter } from "./request-counter.ts";
 import { SiteTable } from "./site-table.ts";
+import { ANSWER_BOOK, AnswerBook } from "./trial/answer-book.ts";
 
 /** A client's request waits this long at most for an edge's first report. */
 const FIRST_REPORT_MS = 3_000;
@@ -30,9 +34,20 @@ export function startSites(ports: ActingPorts, signal: AbortSignal): void {
   const table = new SiteTable();
   const edges = new Edges(ports);
   ports.views.publish(EDGE_REPORTS, edges, signal);
+  const book = new AnswerBook();
+  ports.views.publish(ANSWER_BOOK, book, signal);
+  ports.views.publish(REQUEST_VERDICTS, book, signal);
+  edges.watch((nodeId) => ports.store.view((tx) => edges.tellBook(tx, book, nodeId)), signal);
   runDuty(ports, signal, {
-    load: (tx) => table.load(tx),
-    apply: (change) => table.apply(change),
+    load: (tx) => {
+      table.load(tx);
+      for (const { id } of sitesIn(tx)) book.follow(tx, id);
+    },
+    apply: (change) => {
+      if (change.table === "service")
+        ports.store.view((tx) => book.follow(tx, (change.after ?? change.before).id));
+      return table.apply(change);
+    },
     plan: (tx) => table.plan(tx, ports.clock.now()),
     execute: async ({ orders, wakeAt }) => {
       if (orders !== undefined) edges.order(orders);
@@ -83,6 +98,16 @@ class Edges implements EdgeReports {
 
   loadOf(serviceId: ServiceId): ReadonlyMap<NodeId, LoadReport> {
     return this.#byEdge(loadKey(serviceId), (row) => (row.kind === "load" ? row : undefined));
+  }
+
+  tellBook(tx: ReadTx, book: AnswerBook, nodeId: NodeId): void {
+    const rows = this.#since.has(nodeId) ? this.#topic.reportsOf(nodeId) : undefined;
+    const now = this.#clock.now();
+    for (const order of this.#rows?.values() ?? []) {
+      if (order.kind === "settings") continue;
+      const row = rows?.get(tasksKey(order.id));
+      book.note(tx, order, nodeId, row?.kind === "tasks" ? row : undefined, now);
+    }
   }
 
   countRequests(): RequestTotals | undefined {

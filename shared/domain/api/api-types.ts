@@ -12,6 +12,7 @@ import type {
   TaskSpec,
 } from "../spec.ts";
 import type { UpdateReason } from "../specs/update-reason.ts";
+import type { UpdateRequests } from "../specs/update-requests.ts";
 import type { TaskReason } from "../task-reasons/reason.ts";
 
 export interface Versioned {
@@ -72,6 +73,8 @@ export interface ApiService extends Versioned {
     readonly Message?: string;
     /** A Swarm sends only the message. */
     readonly SkepReason?: UpdateReason;
+    /** Only for a site. */
+    readonly SkepRequests?: UpdateRequests;
     readonly StartedAt?: string;
   };
   /** Only a job has it. Each run of the job has another iteration. */

@@ -4,6 +4,7 @@ import type { Feature } from "../feature-level.ts";
 /** By stored kind. */
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   service: [
+    {"name":"the field UpdateStatus.requestsJson","level":8,"path":["updateStatus","requests"]},
     {"name":"the field MigrationPlace.hostname","level":8,"path":["migration","places","hostname"]},
     {"name":"the field Service.fileReplicas","level":8,"path":["fileReplicas"]},
   ],

@@ -9,6 +9,7 @@ import type { MessageFormat, News } from "../../features/notify/message.ts";
 import type { VolumeFault } from "../volumes/volume-identity.ts";
 import type { TaskReason } from "../task-reasons/reason.ts";
 import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
+import type { UpdateRequests } from "../specs/update-requests.ts";
 import type { RevisionOrigin, UpdateReason } from "../specs/update-reason.ts";
 import type { Dependencies } from "../labels/start-condition.ts";
 import type { BindAddress } from "../network/bind-address.ts";
@@ -2081,6 +2082,8 @@ export interface UpdateStatus {
   readonly message: string;
   /** what the message says, as a value */
   readonly reason?: UpdateReason;
+  /** What a site's requests say about the update. */
+  readonly requests?: UpdateRequests;
 }
 
 export function encodeUpdateStatus(value: UpdateStatus): skep.v1.UpdateStatus.$Properties {
@@ -2091,6 +2094,7 @@ export function encodeUpdateStatus(value: UpdateStatus): skep.v1.UpdateStatus.$P
   };
   if (value.completedMs !== undefined) wire.completedMs = value.completedMs;
   if (value.reason !== undefined) wire.reasonJson = jsonBytes(value.reason);
+  if (value.requests !== undefined) wire.requestsJson = jsonBytes(value.requests);
   return wire;
 }
 
@@ -2102,6 +2106,7 @@ export function decodeUpdateStatus(wire: skep.v1.UpdateStatus.$Properties): Upda
   };
   if (wire.completedMs) value.completedMs = wire.completedMs;
   if (wire.reasonJson?.length) value.reason = parseJsonBytes<UpdateReason>(wire.reasonJson, "reason");
+  if (wire.requestsJson?.length) value.requests = parseJsonBytes<UpdateRequests>(wire.requestsJson, "requests");
   return value;
 }
 

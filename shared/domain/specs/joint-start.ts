@@ -20,10 +20,7 @@ export const MAX_JOINT_STARTS = 4;
 export function suitsJointStart(spec: ServiceSpec): boolean {
   const { Mode, UpdateConfig = DEFAULTS.service.UpdateConfig, TaskTemplate: task } = spec;
   const { Parallelism, Delay } = { ...DEFAULTS.update, ...UpdateConfig };
-  const { NanoCPUs, MemoryBytes, GenericResources = [] } = task?.Resources?.Reservations ?? {};
   const [check = "NONE"] = task?.ContainerSpec?.Healthcheck?.Test ?? [];
-  const mayLackRoom =
-    NanoCPUs || MemoryBytes || GenericResources[0] || task?.Placement?.MaxReplicas;
   return (
     Mode?.Replicated !== undefined &&
     Parallelism === 1 &&
@@ -32,8 +29,14 @@ export function suitsJointStart(spec: ServiceSpec): boolean {
     orderOf(spec, "UpdateConfig") === "start-first" &&
     mayRunTwice(spec) &&
     serveOf(spec) !== "one" &&
-    !mayLackRoom
+    !mayLackRoom(spec)
   );
+}
+
+/** True if a second task of a slot may fit on no node. */
+export function mayLackRoom({ TaskTemplate: task }: ServiceSpec): boolean {
+  const { NanoCPUs, MemoryBytes, GenericResources = [] } = task?.Resources?.Reservations ?? {};
+  return Boolean(NanoCPUs || MemoryBytes || GenericResources[0] || task?.Placement?.MaxReplicas);
 }
 
 export function mayStartJointly(spec: ServiceSpec): boolean {

@@ -30,12 +30,18 @@ export function asksToStartFirst({ UpdateConfig, RollbackConfig }: ServiceSpec):
   return UpdateConfig?.Order === "start-first" || RollbackConfig?.Order === "start-first";
 }
 
+/** True if the tasks may write to a volume or a folder that outlasts them. */
+export function writesData(spec: ServiceSpec): boolean {
+  const { Mounts = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+  return Mounts.some(({ Source, ReadOnly }) => Boolean(Source) && ReadOnly !== true);
+}
+
 /** False if two tasks of one slot could write the same files, or would need the same thing. */
 export function mayRunTwice(spec: ServiceSpec): boolean {
-  const { Mounts = [], FromLabels } = spec.TaskTemplate?.ContainerSpec ?? {};
+  const { FromLabels } = spec.TaskTemplate?.ContainerSpec ?? {};
   const { Devices = [], Gpus = [], EngineOptions } = FromLabels ?? {};
   return (
-    Mounts.every(({ Source, ReadOnly }) => !Source || ReadOnly === true) &&
+    !writesData(spec) &&
     !spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort) &&
     Devices.length + Gpus.length === 0 &&
     EngineOptions === undefined &&

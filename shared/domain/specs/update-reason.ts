@@ -6,7 +6,9 @@ export type UpdateFailure =
   /** `detail` says what the newest task waits for. */
   | { readonly kind: "timed-out"; readonly timeout: string; readonly detail: string }
   /** `detail` says why a new task can have no node, for example because its volume can't move. */
-  | { readonly kind: "no-place"; readonly detail: string };
+  | { readonly kind: "no-place"; readonly detail: string }
+  /** A site's new version fails more requests than the old one. `detail` has both rates. */
+  | { readonly kind: "more-errors"; readonly detail: string };
 
 export type UpdateReason =
   | UpdateFailure
@@ -25,14 +27,13 @@ export type RevisionOrigin =
   | "undeployed";
 
 export function isUpdateFailure(reason: UpdateReason | undefined): reason is UpdateFailure {
-  const kind = reason?.kind;
-  return kind === "task-failed" || kind === "timed-out" || kind === "no-place";
+  return ["task-failed", "timed-out", "no-place", "more-errors"].includes(reason?.kind ?? "");
 }
 
 /** Continues "due to" for a task, in Swarm's words, and "because" otherwise. */
 export function failureText(failure: UpdateFailure): string {
   const { kind, detail } = failure;
-  if (kind === "no-place") return detail;
+  if (kind === "no-place" || kind === "more-errors") return detail;
   if (kind === "timed-out") return `no new task began to run for ${failure.timeout}: ${detail}`;
   return `failure or early termination of task ${failure.taskId}${detail ? `: ${detail}` : ""}`;
 }

@@ -6,6 +6,7 @@
 import type { NodeReason } from "../../domain/nodes/node-reason.ts";
 import type { NodeRole, NodeState, UpdateState } from "../../domain/objects.ts";
 import type { UpdateReason } from "../../domain/specs/update-reason.ts";
+import type { UpdateRequests } from "../../domain/specs/update-requests.ts";
 import type { TaskReason } from "../../domain/task-reasons/reason.ts";
 import type { DesiredState, TaskState } from "../../domain/task-state.ts";
 import type { ServiceRole } from "../../domain/verdict/facts.ts";
@@ -50,6 +51,8 @@ export interface LiveUpdate {
   readonly message: string;
   /** The same as a value. */
   readonly reason?: UpdateReason;
+  /** Only for a site. */
+  readonly requests?: UpdateRequests;
   /** Waits for a user to promote or abort it, or for health. */
   readonly canary?: "replacing" | "waiting" | "promoted";
   /** Tasks up to this version are yet to be replaced; in a rollback, those of this version. */

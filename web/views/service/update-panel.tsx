@@ -1,6 +1,8 @@
 /** Shows the progress of a service's update, with buttons for the decisions that it allows. */
+
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
+import { requestsText } from "../../../shared/domain/specs/update-requests.ts";
 import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { shownAt } from "../../cluster.ts";
@@ -71,7 +73,7 @@ interface ProgressProps extends Pick<UpdatePanelProps, "rows"> {
 }
 
 function Progress({ update, rows, decide }: ProgressProps): JSX.Element {
-  const { state, startedMs, completedMs, message, canary } = update;
+  const { state, startedMs, completedMs, message, canary, requests } = update;
   const done = updatedCount(rows);
   const since = formatDuration(shownAt.value - (completedMs ?? startedMs));
   const isPaused = canary !== "waiting" && (state === "paused" || state === "rollback_paused");
@@ -89,6 +91,12 @@ function Progress({ update, rows, decide }: ProgressProps): JSX.Element {
         {reason !== "" && (
           <p class="muted">
             <Sentences text={capitalized(reason)} />
+          </p>
+        )}
+        {requests !== undefined && update.reason?.kind !== "more-errors" && (
+          <p class="muted">
+            {capitalized(requestsText(requests))}.
+            {requests.verdict === "suspected" && " The update waits while Skep compares them."}
           </p>
         )}
       </div>
