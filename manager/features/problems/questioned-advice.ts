@@ -10,7 +10,7 @@ import type { Ledger } from "./ledger.ts";
 
 export type AdvisedRequest = ClusterActionRequest | ServiceActionRequest;
 
-/** Returns undefined unless the command is a stack's rollback, an abort, a restart or a start. */
+/** Returns undefined unless the command is a rollback, an abort, a restart or a start. */
 export function requestOf(tx: ReadTx, command: string): AdvisedRequest | undefined {
   const [, noun = "", verb = "", name = "", flag, to] = command.split(" ");
   const asking = (action: string, given = {}) => ({ action, argumentsJson: jsonBytes(given) });
@@ -20,6 +20,7 @@ export function requestOf(tx: ReadTx, command: string): AdvisedRequest | undefin
   if (noun === "start") return asking("start-services", { Services: [verb] });
   if (noun === "stack" && verb === "rollback")
     return { ...asking("roll-back-stack", { To, EndSteps }), subject: name };
+  if (noun === "service" && verb === "rollback") return { ...asking(verb, { To }), serviceId };
   if (noun === "update" && verb === "abort") return { ...asking("abort-update"), serviceId };
   return noun === "service" && verb === "restart" ? { ...asking(verb), serviceId } : undefined;
 }

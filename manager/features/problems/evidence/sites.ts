@@ -32,6 +32,7 @@ import { counted, hashOf, namesOf, sentence } from "../../../checks/wording.ts";
 import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";
+import { risenErrorFindings, siteErrorsOf } from "./site-errors.ts";
 
 /** What the edges say about one site, as far as the store agrees. */
 interface Complaint {
@@ -77,9 +78,20 @@ export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Findin
   );
   const isFailure = ({ cause }: Complaint): boolean => SITE_FAILURES.some((one) => one === cause);
   const failures = Map.groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
+  const risen = new Map(risenErrorFindings(scene).map((one) => [one.services[0]?.id, one]));
+  const failing = new Set<string | undefined>(
+    complaints.filter(isFailure).map(({ service }) => service.id),
+  );
+  const isNotice = (one: Complaint): boolean =>
+    !isFailure(one) && !(one.cause === "errors" && risen.has(one.service.id));
   return [
-    ...[...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
-    ...complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
+    ...[...failures].flatMap(([key, alike]) => {
+      const finding = findingOf(scene, key, alike);
+      const { next, evidence } = (alike.length === 1 && risen.get(alike[0]?.service.id)) || {};
+      return finding ? { ...finding, ...(next && evidence && { next, evidence }) } : [];
+    }),
+    ...[...risen].flatMap(([id, finding]) => (failing.has(id) ? [] : finding)),
+    ...complaints.filter(isNotice).map((one) => noticeOf(scene, one)),
     ...firewallNotices(scene, results),
   ];
 }
@@ -189,13 +201,19 @@ function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
 }
 
 function noticeOf(scene: Scene, complaint: Complaint): Notice {
-  const { service, cause, edges, tasks } = complaint;
+  const { service, cause, edges } = complaint;
   const subject = serviceSubject(service);
-  const nodes = nodesOf(scene, tasks);
-  const place = `${subject.name} on ${namesOf(nodes.map(hostnameOf))}, seen from ${edgesText(edges)}`;
+  const errors = cause === "errors" ? siteErrorsOf(scene, service) : undefined;
+  const nodes = nodesOf(scene, errors?.tasks ?? complaint.tasks);
+  const hosts = hostsOf([complaint]);
+  const what = errors
+    ? `the application answers ${errors.share} of the requests with a status of 500 or above`
+    : SITE_CAUSE_TEXTS[cause];
+  const place = `${errors?.replicas ?? subject.name} on ${namesOf(nodes.map(hostnameOf))}, seen from ${edgesText(edges)}`;
   return {
     kind: `site-${cause}`,
-    text: `At ${hostsOf([complaint])}, ${SITE_CAUSE_TEXTS[cause]} (${place}).`,
+    ...(errors?.areMany && { title: `${hosts} fails ${errors.share} of its requests` }),
+    text: `At ${hosts}, ${what} (${place}).`,
     services: [subject],
     nodes: nodes.map(nodeSubject),
     ...ownedBy([service.owner]),

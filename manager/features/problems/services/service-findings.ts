@@ -17,7 +17,7 @@ import { quotesOthers } from "./quoted-others.ts";
 import { type CheckedService, isWaiting } from "./service-check.ts";
 import { portsTaken } from "./start-errors.ts";
 import type { EvidenceScene, Trouble } from "./trouble.ts";
-import { deployBefore } from "./updates.ts";
+import { deployBefore, withRollback } from "./updates.ts";
 
 export interface Troubled extends CheckedService {
   readonly trouble: Trouble;
@@ -26,6 +26,8 @@ export interface Troubled extends CheckedService {
 /** A new problem waits this long for its task's output, so that the first message has it. */
 const OUTPUT_MS = 3_000;
 const COMPARED_LINES = 5;
+/** A rollback may end these, if they began soon after a deploy. */
+const UNDONE: readonly ProblemKind[] = ["crash-loop", "failing-check"];
 const WAITS: readonly ProblemKind[] = ["waiting-tasks", "waiting-volume"];
 
 export function isTroubled(verdict: CheckedService): verdict is Troubled {
@@ -124,6 +126,7 @@ function findingOf(
   const ports = [...new Set(members.flatMap((one) => one.trouble.port ?? []))];
   const { cause, next } = ports.length > 1 ? portsTaken(ports, nodes) : trouble;
   const all = [...members, ...followers];
+  const isOfDeploy = deploy?.version === service.specVersion && UNDONE.includes(trouble.kind);
   return {
     key,
     aliases: members.map((one) => one.service.id),
@@ -141,7 +144,7 @@ function findingOf(
       ...members.toSorted(byName).flatMap(ownConsequences),
       ...followers.toSorted(byName).map(waitOf),
     ],
-    next,
+    next: isOfDeploy ? withRollback(scene, service, next) : next,
     services: all.map(({ service, steadyReplicas }) => ({
       ...serviceSubject(service),
       ...(steadyReplicas !== undefined && { steadyReplicas }),

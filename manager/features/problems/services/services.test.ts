@@ -92,6 +92,20 @@ describe("a crash loop", () => {
     expect(cluster.news).toEqual(BEGAN_AND_ENDED);
   });
 
+  test("offers the rollback too if a deploy has brought it", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    await cluster.create("web", on("d"));
+    await cluster.run(20);
+    await cluster.update("web", image("app:2"));
+    await cluster.run(10);
+    cluster.crashEvery("d", 75_000);
+    await cluster.run(170);
+    const commands = ["skep service logs --tail 100 web", "skep service rollback web --to 1"];
+    expect(cluster.problems()).toMatchObject([
+      { kind: "crash-loop", next: { alternatives: commands.map((command) => ({ command })) } },
+    ]);
+  });
+
   test("ends soon after a deploy, and begins anew with the next crash", async () => {
     const cluster = await crashing(35_000);
     await cluster.update("web", image("app:2"));

@@ -9,7 +9,7 @@ import { versionBefore } from "../../stacks/rollback-target.ts";
 import { isDeployed, runsAsIn, type StackHistory, specIn } from "../../stacks/versions.ts";
 import type { EvidenceScene } from "./trouble.ts";
 
-type StackScene = Pick<EvidenceScene, "tx" | "historyOf">;
+export type StackScene = Pick<EvidenceScene, "tx" | "historyOf">;
 
 /** A deploy writes its version and its services' revisions at one time. */
 const SAME_WRITE_MS = 1_000;

@@ -2,13 +2,16 @@
 
 import { dependenciesOf } from "../../../../shared/domain/labels/after-labels.ts";
 import type { Service, StackVersion, Task } from "../../../../shared/domain/objects.ts";
+import { withForceUpdateOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
 import {
   failureText,
   isUpdateFailure,
   type UpdateReason,
 } from "../../../../shared/domain/specs/update-reason.ts";
+import { requestsText } from "../../../../shared/domain/specs/update-requests.ts";
 import {
+  adviceOf,
   type NextStep,
   type RecentDeploy,
   versionText,
@@ -25,7 +28,8 @@ import {
   IF_IT_HANGS,
   LONG_ATTEMPT_MS,
 } from "../../../orchestrator/attempts.ts";
-import { isOnlyRestarted } from "../../../orchestrator/history.ts";
+import { compareSpecs } from "../../../orchestrator/dirty.ts";
+import { historyOf, isOnlyRestarted } from "../../../orchestrator/history.ts";
 import { rollbackOf } from "../../../orchestrator/next-spec.ts";
 import { changedFields } from "../../../orchestrator/spec-changes.ts";
 import { hasRecovered } from "../../../orchestrator/up-to-date.ts";
@@ -34,8 +38,8 @@ import { binds } from "../../../volumes/home.ts";
 import { tieFactsOf, trackedVolumesOf } from "../../../volumes/ties.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { causeOf } from "./failure-cause.ts";
-import { type StackOrigin, stackOriginOf } from "./stack-versions.ts";
-import type { EvidenceScene, ServiceScene, Trouble } from "./trouble.ts";
+import { type StackOrigin, type StackScene, stackOriginOf } from "./stack-versions.ts";
+import type { ServiceScene, Trouble } from "./trouble.ts";
 
 /** A service that went back is well again, so the problem only tells that the deploy has failed. */
 const ROLLED_BACK_MS = 3_600_000;
@@ -145,6 +149,31 @@ function undoDeploy({ stack, lastGood }: StackOrigin): NextStep {
   };
 }
 
+/** Adds the way back to advice on a trouble that the service's present spec has brought. */
+export function withRollback(scene: StackScene, service: Service, next: NextStep): NextStep {
+  const { spec, previousSpec, specVersion, previousSpecVersion: before = 0 } = service;
+  const revision = scene.tx.get("specRevision", specRevisionId(service.id, specVersion));
+  if (revision === undefined || previousSpec === undefined || rollbackOf(revision)) return next;
+  // A scaling or a restart has brought no other version.
+  if (compareSpecs(withForceUpdateOf(spec, previousSpec), spec) !== "task") return next;
+  const origin = stackOriginOf(scene, revision);
+  const hasWayBack = origin ? origin.lastGood !== undefined : historyOf(service).includes(before);
+  if (!hasWayBack) return next;
+  const { text, command } = origin
+    ? undoDeploy(origin)
+    : {
+        text: "Go back to the version before, or deploy a fixed one.",
+        command: sh`skep service rollback ${spec.Name ?? ""} --to ${before}`,
+      };
+  if (command === undefined) return next;
+  const { alternatives } = adviceOf(next);
+  return {
+    ...next,
+    text: `${next.text} ${text}`,
+    alternatives: [...alternatives, { text, command }],
+  };
+}
+
 function afterRollback({ name }: ServiceScene, origin: StackOrigin | undefined): NextStep {
   const text = "The version before runs again. Fix the cause, then deploy again.";
   if (origin === undefined) return { text, command: sh`skep service history ${name}` };
@@ -162,7 +191,9 @@ function failedBecause(
   other: Trouble | undefined,
 ): Omit<Trouble, "says" | "next"> {
   const { lastFailure: failure } = scene.tasks;
-  const failed = failure?.specVersion === specVersion ? causeOf(scene, failure) : undefined;
+  const failed =
+    failedRequestsOf(scene.service) ??
+    (failure?.specVersion === specVersion ? causeOf(scene, failure) : undefined);
   const isOfUpdate = (other?.specVersion ?? specVersion) === specVersion;
   const current = isOfUpdate ? other : undefined;
   const { sharedKey: _, ...found } = current ?? failed ?? { cause: "", sharedKey: "" };
@@ -177,6 +208,17 @@ function failedBecause(
     sinceMs: Math.max(current?.sinceMs ?? scene.service.meta.updatedMs, origin?.first.sinceMs ?? 0),
     specVersion,
   };
+}
+
+function failedRequestsOf({
+  updateStatus,
+}: Service): Pick<Trouble, "cause" | "sharedKey"> | undefined {
+  const { state, reason, requests } = updateStatus ?? {};
+  // With `failure_action: continue`, something else may have paused the update.
+  const isTheCause = reason?.kind === "more-errors" || state === "rollback_completed";
+  return isTheCause && requests?.verdict === "worse"
+    ? { cause: sentence(requestsText(requests)) }
+    : undefined;
 }
 
 function versionsOf(
@@ -263,7 +305,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
 
 /** Returns undefined if that version was not deployed just before the trouble. */
 export function deployBefore(
-  scene: EvidenceScene,
+  scene: StackScene,
   service: Service,
   version: number,
   sinceMs: Instant,
