@@ -43,6 +43,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/sites/scenario.ts",
       "deploys, restarts and kills under sites that must fail no request",
     ],
+    "bad-releases": [
+      "features/sites/bad-releases/scenario.ts",
+      "deploys versions that fail their requests, and harmless ones amid errors, and times the verdicts",
+    ],
     run: [
       "features/run/scenario.ts",
       "compares `skep run` with `docker compose run`, and kills its client, its stream and the leader",
@@ -210,6 +214,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     "sim-verdict": [
       "sim/verdict-scenario.ts",
       "simulates lasting faults and slow deploys, and checks the verdict and the problems",
+    ],
+    "sim-releases": [
+      "features/sites/bad-releases/simulation-scenario.ts",
+      "draws rates, bursts, outages and broken URLs, and prints how requests judge the updates",
     ],
     "sim-churn": [
       "sim/churn-scenario.ts",

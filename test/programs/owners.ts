@@ -154,7 +154,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   sites: {
     onHosts: "skep.http",
-    scenarios: ["sites"],
+    scenarios: ["sites", "bad-releases", "sim-releases"],
     paths: [
       "manager/features/stacks/rollback.ts",
       "manager/protections/",

@@ -2,7 +2,6 @@
 import { networkFor } from "../../../manager/allocator/testing.ts";
 import { reportHttp } from "../../../manager/features/sites/report.ts";
 import { startSites } from "../../../manager/features/sites/sites-loop.ts";
-import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
@@ -29,7 +28,7 @@ export async function world() {
   };
   for (const id of ["a", "b", "c"]) await change(id, id === "a" ? { "skep.edge": "on" } : {});
   await store.update((tx) => tx.create("network", networkFor(tx, "in", { Ingress: true })));
-  const views = new DutyViews();
+  const { views } = cluster;
   const reports = new Map<string, Map<string, object>>();
   const edges = { orders: new Map(), onChange: (_id: string) => {}, lead: new AbortController() };
   const open = (_topic, onChange) => {

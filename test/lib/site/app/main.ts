@@ -12,9 +12,11 @@ import { WebSocketServer } from "ws";
 import { type Echo, GRPC_PORT, SITE_PORT } from "./echo.ts";
 
 const { VERSION = "", LISTEN_AFTER_MS = "0", KEEP_ALIVE_MS = "5000" } = process.env;
+const { FAILS = "0", FAILING_PATH = "/", FAILING_STATUS = "500" } = process.env;
 const TASK = hostname();
 
 let isHealthy = true;
+let failingShare = Number(FAILS);
 
 async function echo(request: IncomingMessage): Promise<Echo> {
   const hash = createHash("sha256");
@@ -42,6 +44,12 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   const body = `${JSON.stringify(await echo(request))}\n`;
   response.setHeader("Content-Type", "application/json");
   response.statusCode = number("status") || (request.url === "/health" && !isHealthy ? 503 : 200);
+  if (query.has("fails")) failingShare = number("fails");
+  const mayFail = request.url !== "/health" && request.url?.startsWith(FAILING_PATH);
+  if (mayFail && Math.random() < failingShare) {
+    response.statusCode = Number(FAILING_STATUS);
+    if (FAILING_STATUS === "503") response.setHeader("Retry-After", 60);
+  }
   if (query.has("retry-after")) response.setHeader("Retry-After", number("retry-after"));
   for (let at = 0; at < number("headers"); at++) response.setHeader(`x-${at}`, "~".repeat(160));
   if (query.has("burn")) burn(number("burn"));
