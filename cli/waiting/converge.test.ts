@@ -331,6 +331,11 @@ test.each([
     { kind: "awaits-services" },
     { before: { Spec: { TaskTemplate: { ForceUpdate: 1 } }, UpdateStatus: {} } },
   ],
+  [
+    "changes a label of Skep",
+    { kind: "awaits-services" },
+    { before: { Spec: { Name: "web", Labels: { "skep.api": "read" } }, UpdateStatus: {} } },
+  ],
   ["leads to a failed task", { kind: "task-failed", taskId: "t" }, {}],
 ])("a command that %s fails with the pause", async (_, reason, wait) => {
   await expect(scaleBeside(reason, wait)).rejects.toThrow("service update paused");

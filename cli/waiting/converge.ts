@@ -1,6 +1,7 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
@@ -100,15 +101,21 @@ function isBesideUpdate(service: ApiService, tasks: readonly MarkedTask[], wait:
   const { state = "", reason } = serviceFacts(service, tasks).update ?? {};
   const waits = state === "paused" || reason?.kind === "awaits-services";
   const isCreating = tasks.some(isWanted) || service.Spec.Mode?.Replicated?.Replicas === 0;
-  const { Spec, UpdateStatus } = wait.before ?? {};
+  const { Spec = {}, UpdateStatus } = wait.before ?? {};
   return (
     wait.isEdit === true &&
     waits &&
     isCreating &&
     !isUpdateFailure(reason) &&
     UpdateStatus !== undefined &&
-    isSameSpec({ ...Spec, Mode: {}, Labels: {} }, { ...service.Spec, Mode: {}, Labels: {} })
+    isSameSpec(partForTasks(Spec), partForTasks(service.Spec))
   );
+}
+
+/** Some of Skep's own labels need new tasks. */
+function partForTasks({ Mode: _, Labels = {}, ...spec }: ServiceSpec): ServiceSpec {
+  const own = Object.entries(Labels).filter(([name]) => name.startsWith("skep."));
+  return { ...spec, Labels: Object.fromEntries(own) };
 }
 
 function countOnly(
