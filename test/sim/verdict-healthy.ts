@@ -122,7 +122,9 @@ async function serverStory(stage: Stage, name: string): Promise<void> {
 
 function drawJob(stage: Stage, Name: string): ServiceSpec {
   const ReplicatedJob = { MaxConcurrent: stage.count(2), TotalCompletions: stage.count(4) };
-  stage.engines.images.set(Name, { pullMs: stage.one(0, 0, 150_000), bootMs: 0 });
+  // A scheduled run that blocks the next one, and lasts much longer than usual, is a problem.
+  const slowPullMs = Name === "cron" ? 60_000 : 150_000;
+  stage.engines.images.set(Name, { pullMs: stage.one(0, 0, slowPullMs), bootMs: 0 });
   const Mode = stage.one({ ReplicatedJob }, { ReplicatedJob }, { GlobalJob: {} });
   const spec = withContainer({ Name, Mode }, { Image: "app" });
   return behaving(spec, `after=${stage.one(10, 40, 200)}s`);

@@ -69,8 +69,9 @@ test("a scheduled job's long second try is no problem beside an earlier run", as
   const machine = cluster.machine("d");
   const job = { Mode: { ReplicatedJob: {} }, Labels: { "skep.cron": "* * * * *" } };
   await cluster.create("report", on("d", job));
+  // The first run is long too, or the second would be a problem for blocking the next ones.
   for (const exitCode of [0, 1]) {
-    await cluster.run(65);
+    await cluster.run(exitCode === 0 ? 145 : 65);
     expect(machine.running).toEqual(["report"]);
     machine.endAll(exitCode);
   }
