@@ -72,11 +72,12 @@ test.each(["", "/skep/v1/plans/p1/docker"])(
 );
 
 test.each([
-  ["gets the image that it keeps", {}, { TaskTemplate: { ContainerSpec: { Image: "app:1@a" } } }],
-  ["gets a build of the cluster all the same", { isBuilt: true }, { Name: "pinned" }],
-])("a service that returns %s", async (_, found, spec) => {
-  const { sent } = await deploy("", { ...DEPLOY, KeptImages: { new: "app:1@a" } }, [], found);
-  expect(sent).toMatchObject([{ Spec: { Services: [{ Name: "pinned" }, spec] } }]);
+  [{}, ["unasked", "unasked"]],
+  [{ GuardedTags: ["new"], PullPolicies: { new: "never" } }, ["newest", "never"]],
+])("with %j, the services wish for %j", async (fields, wishes) => {
+  const { writes, sent } = await deploy("", { ...DEPLOY, ...fields }, [], { isOutdated: true });
+  expect(writes.map(({ pull }) => pull)).toEqual(wishes);
+  expect(sent).toMatchObject([{ Outdated: ["old", "new"] }]);
 });
 
 test("a check looks for no image", async () => {

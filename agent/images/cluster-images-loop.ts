@@ -16,6 +16,7 @@ import type { LoopPorts } from "../../shared/util/loop-ports.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { byDigest } from "./image-names.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
+import { settleKept } from "./kept-images-driver.ts";
 import { type ClusterNode, hostOf, isReady, Nodes } from "./nodes-driver.ts";
 import { Resolver } from "./resolve-driver.ts";
 import { ServiceImages } from "./service-images-driver.ts";
@@ -58,9 +59,14 @@ export class ClusterImages {
     const resolver = new Resolver({ ...options, nodes });
     this.#resolver = resolver;
     const others = new ServiceImages({ ...options, nodes, resolver });
-    this.names = new TeamImages({ ...options, nodes, others });
+    const names = new TeamImages({ ...options, nodes, others });
     this.uploads = new Uploads({ ...options, nodes });
     this.volumes = new ServiceVolumes({ ...options, declared: options.images.declared, nodes });
+    this.names = {
+      answer: (...question) => names.answer(...question),
+      credentialsFor: (write, image) => names.credentialsFor(write, image),
+      settle: (write) => settleKept({ ...options, nodes, names, volumes: this.volumes }, write),
+    };
     const readUsed = (): Promise<readonly string[]> => this.#readUsed();
     this.#builds = new SpareBuilds({
       ...options,

@@ -1,8 +1,9 @@
 /** Decides which image a service gets when a client creates or updates it. */
 
 import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
-import { taggedImage } from "../../shared/domain/images/image-name.ts";
+import { nameOfImage } from "../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { SERVICE_SPEC, type ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Platform } from "../../shared/domain/specs/platform.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, list, map, object, refuse, show, string } from "../../shared/util/document.ts";
@@ -54,11 +55,6 @@ export function isCli29Update(query: URLSearchParams): boolean {
   return query.get("rollback") === "none";
 }
 
-/** `shop:7@sha256:…` is `shop:7`, and so is `docker.io/library/shop:7`. */
-export function nameOf(image: string): string {
-  return taggedImage(image.split("@")[0] ?? "");
-}
-
 /** False for ids, for images with a digest, and for tasks that are processes. */
 export function isResolvable(image: string): boolean {
   if (image === "" || image.includes("@") || isImageId(image)) return false;
@@ -67,7 +63,7 @@ export function isResolvable(image: string): boolean {
 
 /** @returns the digest of `image`, if it has one and goes by this name */
 export function pinOf(image: string | undefined, name: string): string | undefined {
-  if (image === undefined || nameOf(image) !== name) return undefined;
+  if (image === undefined || nameOfImage(image) !== name) return undefined;
   return parseImageReference(image).digest ?? undefined;
 }
 
@@ -128,6 +124,16 @@ const SPEC = object({
     Placement: object({ Platforms: list(object({ Architecture: string, OS: string })) }),
   }),
 });
+
+/** @returns undefined for a document that the manager will refuse, in its own words */
+export function specIn(document: unknown): ServiceSpec | undefined {
+  try {
+    return conform(document, SERVICE_SPEC, "");
+  } catch (error) {
+    if (error instanceof ClusterError) return undefined;
+    throw error;
+  }
+}
 
 /** @returns undefined for a spec that the manager will refuse, in its own words */
 export function imageOfSpec(document: unknown): ServiceImage | undefined {

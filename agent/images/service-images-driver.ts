@@ -2,7 +2,9 @@
 
 import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
 import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
-import { taggedImage } from "../../shared/domain/images/image-name.ts";
+import type { PullWish } from "../../shared/domain/api/stack.ts";
+import { databaseOfImage } from "../../shared/domain/images/databases.ts";
+import { nameOfImage, taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
@@ -18,7 +20,6 @@ import {
   isCli29Update,
   isResolvable,
   mayPinAnswer,
-  nameOf,
   pinnedImage,
   pinOf,
   type RunningImage,
@@ -56,6 +57,8 @@ export interface ServiceWrite {
   readonly caller: ApiCaller;
   /** True if a later service of the same request has this image: its client has asked only once. */
   readonly sharesAnswer?: boolean;
+  /** Only a stack's deploy has one. */
+  readonly pull?: PullWish;
 }
 
 export interface SettledWrite {
@@ -66,8 +69,10 @@ export interface SettledWrite {
   readonly failure?: string;
   /** The service's image, if a limited caller may run it, or an admin's name has led to an upload. */
   readonly allowed?: string;
-  /** True if the name means an image that was built in the cluster. */
+  /** True if the name means an image that was built in the cluster, or uploaded to it. */
   readonly isBuilt?: boolean;
+  /** True if the service keeps its image, although the tag has a newer one. */
+  readonly isOutdated?: boolean;
 }
 
 export interface StoredService extends ServiceImage {
@@ -141,13 +146,15 @@ export class ServiceImages {
     const service = await this.serviceOf(write);
     const isSame = service !== undefined && taggedImage(service.image) === taggedImage(image);
     if (isSame && delegation !== "all images") return { warnings: answered?.warnings ?? [] };
-    const pinsRegistry = delegation !== "cluster's images";
+    // Without a digest, the next `--image` of the same name would change nothing.
+    const pinsDatabase = isCli29Update(query) && databaseOfImage(image) !== undefined;
+    const pinsRegistry = delegation !== "cluster's images" || pinsDatabase;
     return this.#change(write, { image, service, answered, pinsRegistry });
   }
 
   async #change(write: ServiceWrite, change: ImageChange): Promise<SettledWrite> {
     const { image, service, answered, pinsRegistry } = change;
-    const name = nameOf(image);
+    const name = nameOfImage(image);
     // dockerd stores a program's placement as it is. The docker CLI would have set the platforms.
     const setsPlatforms = pinsRegistry || isCli29Update(write.query);
     const give = (one: ServiceImage): object => {
@@ -210,7 +217,7 @@ export class ServiceImages {
 
   /** Returns the login with which the nodes will pull the write's image; empty without one. */
   async credentialsFor(write: ServiceWrite, image: string): Promise<string> {
-    return this.#credentials(write, nameOf(image), await this.serviceOf(write));
+    return this.#credentials(write, nameOfImage(image), await this.serviceOf(write));
   }
 
   /** Asks as the nodes will pull. */
@@ -225,7 +232,7 @@ export class ServiceImages {
     name: string,
     service: StoredService | undefined,
   ): Promise<string> {
-    const repository = parseImageReference(nameOf(service?.image ?? "")).name;
+    const repository = parseImageReference(nameOfImage(service?.image ?? "")).name;
     const owner = repository === parseImageReference(name).name ? service : undefined;
     return write.registry.credentials || this.#storedCredentials(write, owner);
   }

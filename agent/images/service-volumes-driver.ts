@@ -9,6 +9,7 @@ import {
 import type { ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { nameOfImage } from "../../shared/domain/images/image-name.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
@@ -21,7 +22,6 @@ import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
-import { nameOf } from "./service-image.ts";
 
 export interface ServiceVolumesOptions {
   readonly declared: Pick<DeclaredVolumes, "read">;
@@ -142,7 +142,7 @@ export class ServiceVolumes {
     const pull = { credentials: await survey.credentials() };
     for (const puller of new Set([node, undefined])) {
       const Node = puller === undefined ? "this manager" : hostOf(puller);
-      const row = { Name: nameOf(image), Step: "pulling", Node, Bytes: 0, Size: 0 } as const;
+      const row = { Name: nameOfImage(image), Step: "pulling", Node, Bytes: 0, Size: 0 } as const;
       this.#pulls.set(row, survey.caller);
       const paths = await this.#read(puller, image, withTimeout(signal, PULL_TIMEOUT_MS), pull);
       this.#pulls.delete(row);

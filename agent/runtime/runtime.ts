@@ -35,7 +35,7 @@ export interface RunnableTask extends LogDefaults {
   readonly keepsImageOf?: TaskId;
   /** That task's image, in case its container is gone. */
   readonly keptImageId?: string | undefined;
-  /** The task's own id, if its replica last ran on another node. The leader knows that run's image. */
+  /** The task's own id, if only the leader knows the image that fits its data, as after a move. */
   readonly movedTaskId?: TaskId;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];

@@ -34,7 +34,7 @@ export interface AssignedTask {
   readonly volumeOwners?: MountOwners;
   /** See `RunnableTask`. */
   readonly checksEarly?: true;
-  /** The task's replica last ran on another node, so it keeps no image of this node. */
+  /** The leader knows the image that fits the task's data, so it keeps no image of this node. */
   readonly followsOtherNode?: true;
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { asksForNewest, sourceOf, withPullPolicy } from "./pull-policy.ts";
+import { policyOf, sourceOf, withPullPolicy } from "./pull-policy.ts";
 
 test.each([
   [undefined, "build", "missing"],
@@ -36,6 +36,6 @@ test("--pull replaces the policy of the services that are not built", () => {
 
 test("only a policy that refreshes the image asks for the newest", () => {
   const policies = [undefined, "missing", "always", "daily"];
-  const asks = policies.map((pull_policy) => asksForNewest({ image: "db:1", pull_policy }));
-  expect(asks).toEqual([false, false, true, true]);
+  const asks = policies.map((pull_policy) => policyOf({ image: "db:1", pull_policy }));
+  expect(asks).toEqual(["none", "missing", "always", "always"]);
 });

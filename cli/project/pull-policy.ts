@@ -37,19 +37,21 @@ export function sourceOf(service: Service, flag: boolean | undefined): ImageSour
 }
 
 /** Says what must change for a service to get another image. A deploy asks each time, even for `weekly`. */
-export function followedBy(service: Service): "build" | "name" | "registry" {
+function followedBy(service: Service): "build" | "name" | "registry" {
   const { build, image, pull_policy: policy = "" } = service;
   if (build !== undefined && (image === undefined || ["", "build"].includes(policy)))
     return "build";
   return KEEPING_POLICIES.includes(policy) ? "name" : "registry";
 }
 
-/** False for a service that follows its tag only by default. */
-export function asksForNewest(service: Service): boolean {
-  return (
-    followedBy(service) === "build" ||
-    !["", ...KEEPING_POLICIES].includes(service.pull_policy ?? "")
-  );
+export type PullPolicy = "build" | "always" | "none" | "missing" | "never";
+
+/** A service with `build` has its image before the deploy is sent, so `never` says no more than `missing`. */
+export function policyOf(service: Service): PullPolicy {
+  const follows = followedBy(service);
+  if (follows === "build") return "build";
+  if (follows === "registry") return service.pull_policy ? "always" : "none";
+  return service.pull_policy === "never" && service.build === undefined ? "never" : "missing";
 }
 
 /** Says what a service with data does with a build that differs although its sources are the same. */

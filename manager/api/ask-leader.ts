@@ -2,6 +2,7 @@
 
 import type { Warned } from "../../shared/contract/common.ts";
 import { parseJson } from "../../shared/util/document.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
 import type { GatewayPorts } from "./ports.ts";
 import type { ClusterActionRequest } from "./requests.ts";
 import { type Handler, idOf, type JsonAnswer, json, write } from "./route.ts";
@@ -29,4 +30,19 @@ export function acting(action: string): Handler<JsonAnswer<Warned>, never> {
     const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
     return json({ Warnings: warnings });
   };
+}
+
+/** The leader waits 8 s for the pull in each attempt, so these take ten minutes. */
+const MAX_PULL_ATTEMPTS = 75;
+
+/** Repeats a write while it needs an image that a node is pulling or reading. Such a write has stored nothing. */
+export async function writeAfterPull<R>(send: () => Promise<R>): Promise<R> {
+  for (let attempt = 1; attempt < MAX_PULL_ATTEMPTS; attempt++) {
+    try {
+      return await send();
+    } catch (error) {
+      if (!isBecause(error, "pull-under-way")) throw error;
+    }
+  }
+  return send();
 }

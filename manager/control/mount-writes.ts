@@ -20,7 +20,7 @@ export function settleMounts(
 ): readonly MountVerdict[] {
   const check = checkMounts(tx, views, { ...request, accepts: (rule) => review.accepts(rule) });
   review.note(MOUNT_VERDICTS, check.verdicts);
-  // The rule on moved tags reads the records that these replace.
+  // The rules see the records that these replace.
   review.afterRules(() => storeMounts(tx, check, review.intent === "run"));
   return check.verdicts;
 }

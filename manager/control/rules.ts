@@ -19,7 +19,6 @@ import { alterationsIn } from "./alterations.ts";
 import { DRAIN } from "./drain.ts";
 import { EMPTIED_CREDENTIAL } from "./emptied-credentials.ts";
 import { mistypedLabel } from "./label-rules.ts";
-import { MOVED_TAG } from "./moved-tag.ts";
 
 /** A refusal names the findings in this order. */
 export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRule[] {
@@ -34,7 +33,6 @@ export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRul
     READ_ONLY_SOCKET,
     SOCKET_FOLDER,
     ROTATED_SECRET,
-    MOVED_TAG,
     EMPTIED_CREDENTIAL,
     DATABASE_PASSWORD,
     HIDDEN_FILES,

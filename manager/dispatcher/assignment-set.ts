@@ -31,7 +31,7 @@ export interface AssignmentSource {
   /** They go with each task, because they may change while the node has its spec. */
   volumeOwners?(task: Task, spec: ServiceSpec): Uint8Array | undefined;
   checksEarly?(task: Task, spec: ServiceSpec): boolean;
-  lastRunElsewhere?(task: Task, spec: ServiceSpec): Task | undefined;
+  asksForImage?(task: Task, spec: ServiceSpec): boolean;
 }
 
 export interface SourceSpec {
@@ -166,7 +166,7 @@ export class AssignmentSet {
       const volumeOwnersJson = spec && source.volumeOwners?.(task, spec);
       const owners = volumeOwnersJson && { volumeOwnersJson };
       const early = spec && source.checksEarly?.(task, spec) && { checksEarly: true };
-      const moved = spec && source.lastRunElsewhere?.(task, spec) && { followsOtherNode: true };
+      const moved = spec && source.asksForImage?.(task, spec) && { followsOtherNode: true };
       tasks.push({
         task: encodeTask(sent),
         specRevision: after.revision ?? "",

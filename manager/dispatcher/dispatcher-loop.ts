@@ -24,7 +24,7 @@ import { earlyChecksIn } from "./early-checks.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
 import { NetworkView } from "./network-view.ts";
 import { NodeWatch, SWEEP_MS } from "./node-watch-driver.ts";
-import { lastRunElsewhereIn } from "./other-node.ts";
+import { asksForImageIn } from "./other-node.ts";
 import { Outgoing } from "./outgoing-loop.ts";
 import { redirectToNextLeader } from "./redirect-loop.ts";
 import { ReportLoop } from "./report-loop.ts";
@@ -437,7 +437,7 @@ export class LeaderLoop {
       spec: (id) => this.#specs.get(tx, id),
       volumeOwners: (task, spec) => volumeOwnersOf(tx, task, spec),
       checksEarly: earlyChecksIn(tx),
-      lastRunElsewhere: lastRunElsewhereIn(tx),
+      asksForImage: asksForImageIn(tx),
       isRestored: () => [...tx.all("cluster")].some(({ restored }) => restored !== undefined),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),

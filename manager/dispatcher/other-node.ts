@@ -1,6 +1,6 @@
 /**
- * Finds the tasks that must not keep the image that their node ran last. Their replica has run on
- * another node since, so its data fit the image of that run.
+ * Finds the tasks without a digest whose node can't know which image fits their data: their replica
+ * has run on another node since, or they keep the image of an earlier version.
  */
 
 import { isSameTemplate, isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
@@ -15,11 +15,33 @@ import { cached } from "../../shared/util/cached.ts";
 import { specOfTask } from "../image-volumes/adopt.ts";
 import type { ReadTx } from "../store/types.ts";
 import { needsHome } from "../volumes/policy.ts";
+import { ranImageOf } from "../volumes/ran-images.ts";
 
 interface Runs {
   readonly bySlot: ReadonlyMap<number, readonly Task[]>;
   /** The nodes on which a replica runs now. */
   readonly busyNodes: ReadonlySet<string>;
+}
+
+/** Returns the image, with its digest, that the store has for a task whose spec has none. */
+export function storedImageOf(tx: ReadTx, { serviceId, specVersion }: Task): string | undefined {
+  const service = tx.get("service", serviceId);
+  return service && ranImageOf(service, specVersion);
+}
+
+/** True for the tasks whose node must ask the leader for their image. Valid only as long as `tx`. */
+export function asksForImageIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => boolean {
+  const lastRunElsewhere = lastRunElsewhereIn(tx);
+  return (task, spec) => {
+    if (lastRunElsewhere(task, spec) !== undefined) return true;
+    if (hasRun(task) || storedImageOf(tx, task) === undefined) return false;
+    // A node keeps the image of its last task by itself, unless the template has changed.
+    const [own] = tx
+      .by("task", "service", task.serviceId)
+      .filter((run) => run.nodeId === task.nodeId && hasRun(run))
+      .sort((a, b) => b.meta.createdMs - a.meta.createdMs);
+    return own === undefined || !isSameTemplate(specOfTask(tx, own) ?? {}, spec);
+  };
 }
 
 /** The result reads each service's tasks once, so it is valid only as long as `tx`. */

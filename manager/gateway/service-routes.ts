@@ -2,7 +2,9 @@
 
 import { AGENT_HEADER, isBefore } from "../../shared/domain/api/docker-api.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
+import { IMAGE_OF_DATA_PATH } from "../../shared/domain/images/kept-image.ts";
 import type { Task } from "../../shared/domain/objects.ts";
+import { SERVICE_SPEC } from "../../shared/domain/spec.ts";
 import { toSharedHomeLabel } from "../../shared/domain/volumes/shared-home.ts";
 import {
   type Filters,
@@ -11,9 +13,10 @@ import {
   strictBooleanOf,
   versionOf,
 } from "../../shared/node/docker-query.ts";
-import { isBecause } from "../../shared/util/error-reason.ts";
+import { conform, parseJson } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { writeAfterPull } from "../api/ask-leader.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
 import { NO_BYTES, updateRequest } from "../api/requests.ts";
 import {
@@ -30,6 +33,7 @@ import {
 } from "../api/route.ts";
 import { isUpToDate } from "../orchestrator/up-to-date.ts";
 import type { ReadTx } from "../store/types.ts";
+import { imageOfData } from "../volumes/image-of-data.ts";
 import { comingTasks } from "./held-tasks.ts";
 import {
   checkServiceFilters,
@@ -83,30 +87,17 @@ function registryAuthOf(request: ApiRequest): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-/** The leader waits 8 s for the pull in each attempt, so these take ten minutes. */
-const MAX_PULL_ATTEMPTS = 75;
-
-/** Repeats a write while it needs an image that a node is pulling. Such a write has stored nothing. */
-async function writeAfterPull<R>(send: () => Promise<R>): Promise<R> {
-  for (let attempt = 1; attempt < MAX_PULL_ATTEMPTS; attempt++) {
-    try {
-      return await write(send());
-    } catch (error) {
-      if (!isBecause(error, "pull-under-way")) throw error;
-    }
-  }
-  return write(send());
-}
-
 const createService: Handler = async (request, ports) => {
-  const result = await writeAfterPull(() =>
-    ports.control.create(
-      {
-        kind: "service",
-        specJson: adjustServiceDocument(request.body, request.version),
-        registryAuth: registryAuthOf(request),
-      },
-      request.signal,
+  const result = await write(
+    writeAfterPull(() =>
+      ports.control.create(
+        {
+          kind: "service",
+          specJson: adjustServiceDocument(request.body, request.version),
+          registryAuth: registryAuthOf(request),
+        },
+        request.signal,
+      ),
     ),
   );
   const { warnings } = result;
@@ -126,18 +117,20 @@ const updateService: Handler = async (request, ports) => {
     refuse("registryAuthFrom", `${from.slice(0, 40)}: expected spec or previous-spec`);
   }
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
-  const { warnings } = await writeAfterPull(() =>
-    ports.control.update(
-      updateRequest({
-        kind: "service",
-        id: service.id,
-        versionIndex,
-        specJson: adjustServiceDocument(request.body, request.version, service.spec),
-        registryAuth: registryAuthOf(request),
-        registryAuthFrom: from === "previous-spec" ? "previous-spec" : "spec",
-        rollback: rollback === "previous" ? "previous" : "",
-      }),
-      request.signal,
+  const { warnings } = await write(
+    writeAfterPull(() =>
+      ports.control.update(
+        updateRequest({
+          kind: "service",
+          id: service.id,
+          versionIndex,
+          specJson: adjustServiceDocument(request.body, request.version, service.spec),
+          registryAuth: registryAuthOf(request),
+          registryAuthFrom: from === "previous-spec" ? "previous-spec" : "spec",
+          rollback: rollback === "previous" ? "previous" : "",
+        }),
+        request.signal,
+      ),
     ),
   );
   return json({ Warnings: warnings.length > 0 ? warnings : null });
@@ -190,6 +183,13 @@ const storedRegistryAuth: Handler = (request, ports) => {
     const { registryAuth = NO_BYTES } = lookUp(tx, "service", idOf(request));
     return json({ RegistryAuth: Buffer.from(registryAuth).toString("base64") });
   });
+};
+
+/** For skepd alone. */
+const findImageOfData: Handler = (request, ports) => {
+  if (request.header(AGENT_HEADER) === undefined) throw noRoute();
+  const spec = conform(parseJson(request.body), SERVICE_SPEC, "");
+  return read(ports, request.signal, (tx) => json(imageOfData(tx, spec) ?? null));
 };
 
 const listTasks: Handler = (request, ports) => {
@@ -312,6 +312,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     access: "admin",
     handler: storedRegistryAuth,
   },
+  { method: "POST", path: IMAGE_OF_DATA_PATH, access: "admin", handler: findImageOfData },
   {
     method: "GET",
     path: "/tasks",

@@ -19,6 +19,7 @@ import { isScheduled } from "../features/cron/labels.ts";
 import { scheduleOf } from "../features/cron/schedule.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
+import { ranImageAfter, ranImageOf, withRanImage } from "../volumes/ran-images.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";
 import { compareSpecs } from "./dirty.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
@@ -147,7 +148,11 @@ export function returnedService(
     cause: `rollback to version ${to.specVersion}`,
     origin: "manual-rollback",
   };
-  const back = moved(service, spec, registryAuth, now, fields, cause);
+  const next = moved(service, spec, registryAuth, now, fields, cause);
+  const back = {
+    ...next,
+    service: withRanImage(next.service, ranImageOf(service, to.specVersion)),
+  };
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
 }
@@ -210,7 +215,7 @@ function moved(
     specVersion: service.specVersion + 1,
     endpoint: endpointOf(spec.EndpointSpec, { ...service, spec: publishedSpec(service) }),
   };
-  const moved = withRevision(next, registryAuth, now);
+  const moved = withRevision(withRanImage(next, ranImageAfter(service, spec)), registryAuth, now);
   return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, ...cause } };
 }
 

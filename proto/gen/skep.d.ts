@@ -984,6 +984,8 @@ export namespace skep {
 
             fileReplicas?: (number|null);
 
+            ranImages: skep.v1.RanImage.$Properties[];
+
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
@@ -1059,10 +1061,44 @@ export namespace skep {
 
                 fileReplicas?: (number|null);
 
+                ranImages?: (skep.v1.RanImage.$Properties[]|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        interface IRanImage extends skep.v1.RanImage.$Properties {
+        }
+
+        class RanImage {
+
+            constructor(properties?: skep.v1.RanImage.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            specVersion: number;
+
+            image: string;
+
+            static encode(message: skep.v1.RanImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RanImage & skep.v1.RanImage.$Shape;
+        }
+
+        namespace RanImage {
+
+            interface $Properties {
+
+                specVersion?: (number|null);
+
+                image?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.RanImage.$Properties;
         }
 
         interface IMigration extends skep.v1.Migration.$Properties {
@@ -2070,6 +2106,8 @@ export namespace skep {
 
             isRestored: boolean;
 
+            image: string;
+
             isBound: boolean;
 
             static encode(message: skep.v1.VolumeHome.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -2108,6 +2146,8 @@ export namespace skep {
                 series?: (string|null);
 
                 isRestored?: (boolean|null);
+
+                image?: (string|null);
 
                 isBound?: (boolean|null);
 

@@ -2798,6 +2798,7 @@ export const skep = $root.skep = (() => {
                 this.files = [];
                 this.imageVolumes = [];
                 this.confined = [];
+                this.ranImages = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2869,6 +2870,8 @@ export const skep = $root.skep = (() => {
             Service.prototype.confined = $util.emptyArray;
 
             Service.prototype.fileReplicas = null;
+
+            Service.prototype.ranImages = $util.emptyArray;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -2961,6 +2964,9 @@ export const skep = $root.skep = (() => {
                 if (message.imageVolumes != null && message.imageVolumes.length)
                     for (let i = 0; i < message.imageVolumes.length; ++i)
                         $root.skep.v1.ImageVolumes.encode(message.imageVolumes[i], writer.uint32(/* id 78, wireType 2 =*/626).fork(), _depth + 1).ldelim();
+                if (message.ranImages != null && message.ranImages.length)
+                    for (let i = 0; i < message.ranImages.length; ++i)
+                        $root.skep.v1.RanImage.encode(message.ranImages[i], writer.uint32(/* id 79, wireType 2 =*/634).fork(), _depth + 1).ldelim();
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.confined != null && message.confined.length)
@@ -3271,6 +3277,14 @@ export const skep = $root.skep = (() => {
                             message._fileReplicas = "fileReplicas";
                             continue;
                         }
+                    case 79: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ranImages && message.ranImages.length))
+                                message.ranImages = [];
+                            message.ranImages.push($root.skep.v1.RanImage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -3289,6 +3303,101 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.RanImage = (function() {
+
+            const RanImage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            RanImage.prototype.specVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            RanImage.prototype.image = "";
+
+            RanImage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion") && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.specVersion);
+                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.image);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            RanImage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.RanImage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.specVersion = value;
+                            else
+                                delete message.specVersion;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.image = value;
+                            else
+                                delete message.image;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RanImage;
         })();
 
         v1.Migration = (function() {
@@ -6287,6 +6396,8 @@ export const skep = $root.skep = (() => {
 
             VolumeHome.prototype.isRestored = false;
 
+            VolumeHome.prototype.image = "";
+
             VolumeHome.prototype.isBound = false;
 
             VolumeHome.encode = function (message, writer, _depth) {
@@ -6325,6 +6436,8 @@ export const skep = $root.skep = (() => {
                 if (message.hostnames != null && message.hostnames.length)
                     for (let i = 0; i < message.hostnames.length; ++i)
                         $root.skep.v1.KeptHostname.encode(message.hostnames[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
+                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                    writer.uint32(/* id 60, wireType 2 =*/482).string(message.image);
                 if (message.isBound != null && $Object.hasOwnProperty.call(message, "isBound") && message.isBound !== false)
                     writer.uint32(/* id 80, wireType 0 =*/640).bool(message.isBound);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -6477,6 +6590,15 @@ export const skep = $root.skep = (() => {
                                 message.isRestored = value;
                             else
                                 delete message.isRestored;
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.image = value;
+                            else
+                                delete message.image;
                             continue;
                         }
                     case 80: {

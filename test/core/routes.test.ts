@@ -73,6 +73,7 @@ test("skepd keeps only the known routes of the gateway from its clients", () => 
     "GET /readyz",
     "GET /version",
     "POST /agent/audit",
+    "POST /agent/image-of-data",
     "POST /agent/uploads/:id",
     "POST /swarm/init",
     "POST /swarm/join",

@@ -16,7 +16,7 @@ import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { askingOnce } from "../../images/lookups-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
-import { isResolvable } from "../../images/service-image.ts";
+import { isResolvable, specIn } from "../../images/service-image.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
 import { requireManager } from "../../membership/swarm-refusal.ts";
 import { notingRefusal } from "./audit-notes.ts";
@@ -31,7 +31,7 @@ import {
   toManager,
 } from "./exchange.ts";
 import { UPLOAD_ROUTES } from "./upload-calls.ts";
-import { specIn, volumeWarnings } from "./volume-warnings.ts";
+import { volumeWarnings } from "./volume-warnings.ts";
 
 /** The engine has no limit for a registry that accepts connections and is silent. */
 const REGISTRY_TIMEOUT_MS = 30_000;

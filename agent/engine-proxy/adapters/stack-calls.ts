@@ -3,6 +3,7 @@
 import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import {
+  type PullWish,
   refusalText,
   type SeenVolumes,
   type StackRemark,
@@ -16,6 +17,7 @@ import { sh } from "../../../shared/util/command-line.ts";
 import {
   anything,
   boolean,
+  choice,
   conform,
   list,
   map,
@@ -29,14 +31,14 @@ import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { messageIn } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import { imageOfSpec, withImage } from "../../images/service-image.ts";
-import type { ServiceWrite, SettledWrite } from "../../images/service-images-driver.ts";
+import { imageOfSpec, specIn } from "../../images/service-image.ts";
+import type { ServiceWrite } from "../../images/service-images-driver.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
 import { announce, askManager, type Exchange, type ProxyParts } from "./exchange.ts";
 import { limitedCallerOf, registryOf } from "./image-calls.ts";
 import { refuseTakenName } from "./network-owner.ts";
-import { specIn, volumeWarnings } from "./volume-warnings.ts";
+import { volumeWarnings } from "./volume-warnings.ts";
 
 const IMAGES_AT_ONCE = 8;
 const IMAGE_REFUSALS: readonly ErrorCode[] = ["PERMISSION_DENIED", "FAILED_PRECONDITION"];
@@ -51,7 +53,7 @@ const DEPLOY = object({
   SeenVolumes: anything,
   Unbuilt: list(string),
   GuardedTags: list(string),
-  KeptImages: map(string),
+  PullPolicies: map(choice("missing", "never")),
 });
 type Deploy = TypeOf<typeof DEPLOY>;
 
@@ -71,7 +73,7 @@ interface Settled {
   readonly seen: SeenVolumes;
   readonly warnings: readonly string[];
   readonly allowed?: string | undefined;
-  readonly isBuilt?: boolean;
+  readonly isOutdated?: boolean;
 }
 
 /** Deploys a stack, in the cluster or in a plan. */
@@ -125,10 +127,9 @@ function withSettled(deploy: Deploy, settled: readonly Settled[]): object {
   if (settled.length === 0) return deploy;
   const Spec = { ...deploy.Spec, Services: settled.map(({ document }) => document) };
   const SeenVolumes = Object.fromEntries(settled.map(({ name, seen }) => [name, seen]));
-  // Whoever builds an image has asked for it, and only skepd knows where a name leads.
-  const built = new Set(settled.flatMap(({ name, isBuilt }) => (isBuilt ? name : [])));
-  const GuardedTags = deploy.GuardedTags?.filter((name) => !built.has(name));
-  return { ...deploy, Spec, GuardedTags, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
+  const Outdated = settled.flatMap(({ name, isOutdated }) => (isOutdated ? name : []));
+  const outdated = Outdated.length > 0 && { Outdated };
+  return { ...deploy, Spec, ...outdated, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
 }
 
 /** Maps the names of the swarm's services or networks to their ids. */
@@ -184,6 +185,7 @@ async function settleServices(
   if (images === undefined || services === undefined) return [];
   const ids = await idsByName(call, "/services", services);
   const logins = new Map(Object.entries(deploy.RegistryAuth ?? {}));
+  const policies = new Map(Object.entries(deploy.PullPolicies ?? {}));
   const names = services.map((service) => imageOfSpec(service)?.image);
   const registry = registryOf(parts, call);
   const slots = new Slots(IMAGES_AT_ONCE);
@@ -191,7 +193,10 @@ async function settleServices(
     services.map((document, at) => {
       const { Name: name = "" } = document;
       const serviceId = ids.get(name);
+      const isGuarded = deploy.GuardedTags?.includes(name) ?? true;
+      const pull: PullWish = isGuarded ? policies.get(name) || "unasked" : "newest";
       const write = {
+        pull,
         document,
         query,
         userAgent: incoming.headers["user-agent"] ?? "",
@@ -215,27 +220,13 @@ async function settleServices(
   );
 }
 
-/** @param kept the image that a new service gets in place of the one that its tag has moved to */
-async function settleImage(
-  names: ClusterImages["names"],
-  write: ServiceWrite,
-  kept: string | undefined,
-): Promise<SettledWrite> {
-  const newest = await names.settle(write);
-  if (kept === undefined || newest.isBuilt || imageOfSpec(newest.document ?? {})?.image === kept)
-    return newest;
-  const document = withImage(write.document, { image: kept, platforms: [] });
-  return { document, ...(await names.settle({ ...write, document })) };
-}
-
 async function settle(
   { root, signal, caller }: Call,
   { names, volumes }: ClusterImages,
   write: ServiceWrite & { readonly document: object },
   { name, serviceId, deploy }: { name: string; serviceId: string | undefined; deploy: Deploy },
 ): Promise<Settled> {
-  const kept = new Map(Object.entries(deploy.KeptImages ?? {})).get(name);
-  const { document = write.document, failure, ...image } = await settleImage(names, write, kept);
+  const { document = write.document, failure, ...image } = await names.settle(write);
   const { warnings, allowed } = image;
   if (failure !== undefined && write.query.get(RESOLVE_IMAGE) === "always") {
     refuse("", failure, "FAILED_PRECONDITION");

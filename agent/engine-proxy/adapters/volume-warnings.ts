@@ -1,21 +1,9 @@
 /** Warns a client of the data in an image's `VOLUME` that end with their task. */
 
 import { type ApiCaller, callerHeaders } from "../../../shared/domain/api/api-caller.ts";
-import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { unkeptWarnings } from "../../../shared/domain/volumes/image-volumes.ts";
-import { conform } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ProxyParts } from "./exchange.ts";
-
-/** @returns undefined for a document that the manager will refuse, in its own words */
-export function specIn(document: unknown): ServiceSpec | undefined {
-  try {
-    return conform(document, SERVICE_SPEC, "");
-  } catch (error) {
-    if (error instanceof ClusterError) return undefined;
-    throw error;
-  }
-}
 
 /**
  * Call it after the write. The stored spec decides, because it may have mounts that the client's lacks.

@@ -9,6 +9,7 @@ import {
   imageKey,
   MAX_LIST_ITEMS,
   TASK_KEY,
+  withDigests,
 } from "../../../shared/features/image-copies/topics.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
@@ -34,10 +35,6 @@ const PAUSE_MS = 500;
 /** The list of a sweep may be older than a new service. */
 const RECENT_MS = 60_000;
 const MAX_FORMER = 1_000;
-
-function withDigests(id: string, digests: readonly string[]): HeldImage {
-  return { id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
-}
 
 export class HeldImages {
   readonly #node: CapabilityNode;

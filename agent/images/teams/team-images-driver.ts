@@ -5,7 +5,7 @@
 import { type ApiCaller, accessIdOf, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
-import { taggedImage } from "../../../shared/domain/images/image-name.ts";
+import { nameOfImage, taggedImage } from "../../../shared/domain/images/image-name.ts";
 import {
   pinOfUpload,
   type StackUploads,
@@ -22,7 +22,6 @@ import {
   isCli29Update,
   isResolvable,
   mayPinAnswer,
-  nameOf,
   pinOf,
   type ServiceImage,
   withImage,
@@ -73,6 +72,7 @@ interface Subject {
 
 interface Found extends ServiceImage {
   readonly warning?: string;
+  readonly isBuilt?: true;
 }
 
 export class TeamImages {
@@ -111,6 +111,12 @@ export class TeamImages {
     return answer;
   }
 
+  /** True if a client has just got this digest by asking for its name, as the docker CLI does. */
+  hasTold(image: string): boolean {
+    const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
+    return this.#told.some((one) => one.atMs >= oldestMs && one.image === taggedImage(image));
+  }
+
   /** @throws PERMISSION_DENIED for an image that a limited caller may not run */
   async settle(write: ServiceWrite): Promise<SettledWrite> {
     const { others } = this.#options;
@@ -135,7 +141,7 @@ export class TeamImages {
     const { nodes, others } = this.#options;
     const label = labelOf(write.document);
     const stacks = label === undefined ? [] : await teamStacks(nodes, SKEPD, label);
-    const upload = newestUpload(stacks, nameOf(image));
+    const upload = newestUpload(stacks, nameOfImage(image));
     if (upload === undefined) return undefined;
     const service = await others.serviceOf(write);
     const stack = stackOf(stacks, write, service);
@@ -169,7 +175,7 @@ export class TeamImages {
       await this.#checkPinned(subject, image);
       return { warnings: [], allowed: image };
     }
-    const found = await this.#byName(subject, nameOf(image));
+    const found = await this.#byName(subject, nameOfImage(image));
     return { ...settledTo(write, found), allowed: found.image };
   }
 
@@ -179,7 +185,8 @@ export class TeamImages {
     if (upload !== undefined) return this.#uploaded(subject, upload);
     const answer = told?.ofRegistry ?? (await this.#askFor(subject, name));
     const word = wordOf(answer);
-    const hasName = service && nameOf(service.image) === name && stack.Used.includes(service.image);
+    const hasName =
+      service && nameOfImage(service.image) === name && stack.Used.includes(service.image);
     const same = hasName ? service : undefined;
     const keeps = `${name}: the service keeps the image that it has`;
     if (word.kind !== "image") {
@@ -203,7 +210,7 @@ export class TeamImages {
     if (image !== service?.image && !(await this.#isKept(image))) {
       refuseImage(upload.Name, REFUSALS.removed(stack.Stack, upload.Name), "FAILED_PRECONDITION");
     }
-    return { image, platforms: platformsOf(answerFor(upload)) };
+    return { image, platforms: platformsOf(answerFor(upload)), isBuilt: true };
   }
 
   async #checkPinned(subject: Subject, image: string): Promise<void> {
@@ -217,7 +224,7 @@ export class TeamImages {
     const word = wordOf(await this.#askFor(subject, image));
     if (word.kind === "image" && word.digest === digest) return;
     const why = word.kind === "refusal" ? word.message : "it names another digest";
-    refuseImage(image, REFUSALS.unknown(stack.Stack, nameOf(image), why));
+    refuseImage(image, REFUSALS.unknown(stack.Stack, nameOfImage(image), why));
   }
 
   /** A login may promote a build between its stacks. A registry must confirm its images for each. */
@@ -248,7 +255,7 @@ export class TeamImages {
         Uploads.some(({ Digest }) => Digest === word.digest) ||
         Used.some((one) => one.endsWith(`@${word.digest}`)),
     );
-    const isForeign = !isOwn && (await this.#isKept(`${nameOf(image)}@${word.digest}`));
+    const isForeign = !isOwn && (await this.#isKept(`${nameOfImage(image)}@${word.digest}`));
     return isForeign ? refuseImage(image, REFUSALS.foreign) : answer;
   }
 
@@ -279,9 +286,12 @@ function isUnchanged({ write, service, told }: Subject, image: string): boolean 
 }
 
 /** dockerd stores a program's placement as it is. */
-function settledTo(write: ServiceWrite, { image, platforms, warning }: Found): SettledWrite {
+function settledTo(
+  write: ServiceWrite,
+  { image, platforms, warning, ...built }: Found,
+): SettledWrite {
   const isProgram = delegationOf(write.query, write.userAgent) === "cluster's images";
   const keepsPlacement = isProgram && !isCli29Update(write.query);
   const document = withImage(write.document, { image, platforms: keepsPlacement ? [] : platforms });
-  return { document, warnings: warning === undefined ? [] : [warning] };
+  return { document, warnings: warning === undefined ? [] : [warning], ...built };
 }

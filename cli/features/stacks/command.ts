@@ -23,7 +23,8 @@ import {
 } from "../previews/up-driver.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
-import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
+import { RESOLVE_CHOICES } from "./compose/images/choice.ts";
+import type { ImageOptions } from "./compose/images/images-driver.ts";
 import { readPromoted } from "./compose/images/promotion-driver.ts";
 import { withStart } from "./order-driver.ts";
 import { withStackValues } from "./stack-values-driver.ts";

@@ -27,11 +27,12 @@ const taskOn = (nodeId, specVersion, state) => ({
 const held = (id, more = {}) => ({ id, digests: [], namedMs: 1, isLocal: false, ...more });
 
 /** The replica moves from a to b. Under its tag, c holds another image. */
-function answer({ reported = { a: held("own") }, change = {}, asker = "b", away = "" }) {
+function answer({ reported = { a: held("own") }, change = {}, asker = "b", away = "", ranImages }) {
   const tasks = [taskOn("a", 1, "running"), taskOn("b", 2, "preparing")];
   const rows = {
     node: ["a", "b", "c"].map(nodeOf),
     task: tasks,
+    service: [{ id: "db", ranImages }],
     specRevision: [{}, change].map((more, at) => ({
       id: specRevisionId("db", at + 1),
       spec: specWith(more),
@@ -66,6 +67,11 @@ test.each([
   ["the image that ran last under its tag, if the old node names none", { reported: {} }, OF_TAG],
   ["no image that a third node claims for its last task", { reported: { c: held("own") } }, OF_TAG],
   ["to wait until the old node has reported", { reported: {}, away: "a" }, { isIncomplete: true }],
+  [
+    "the stored image, also after a forced update",
+    { change: { ForceUpdate: 1 }, ranImages: [{ specVersion: 1, image: "db:1@stored" }] },
+    { held: expect.objectContaining({ digests: ["stored"] }) },
+  ],
   ["nothing through another node", { asker: "c" }, {}],
 ])("a moved replica is told %s", (_, how, expected) => {
   expect(answer(how)).toEqual(expected);

@@ -8,9 +8,10 @@ import {
   type ImageQuestion,
   MAX_LIST_ITEMS,
   TASK_KEY,
+  withDigests,
 } from "../../../shared/features/image-copies/topics.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { lastRunElsewhereIn } from "../../dispatcher/other-node.ts";
+import { lastRunElsewhereIn, storedImageOf } from "../../dispatcher/other-node.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import { specOfTask } from "../problems/services/service-tasks.ts";
@@ -62,6 +63,8 @@ function absenceIn(tx: ReadTx, view: CopiesView): ImageAnswer {
 function imageOfLastRun(tx: ReadTx, view: CopiesView, node: Node, id: TaskId): ImageAnswer {
   const task = tx.get("task", id);
   if (task?.nodeId !== node.id) return {};
+  const [, digest] = storedImageOf(tx, task)?.split("@") ?? [];
+  if (digest !== undefined) return { held: withDigests(digest, [digest]) };
   const spec = specOfTask(tx, task);
   const last = lastRunElsewhereIn(tx)(task, spec);
   if (last === undefined || !isSameTemplate(specOfTask(tx, last), spec)) return {};

@@ -19,6 +19,7 @@ import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { answerQuestion } from "./answer.ts";
 import { Copies, type CopiesView, needsEarlyPull } from "./copies.ts";
+import { withReportedImages } from "./ran-images.ts";
 import { Witnesses } from "./witnesses.ts";
 
 export const IMAGE_COPIES_VIEW: DutyView<ImageCopiesLoop> = { name: "image copies" };
@@ -48,6 +49,7 @@ export class ImageCopiesLoop {
   readonly #answers = new Map<NodeId, ReadonlyMap<string, ImageAnswer>>();
   #settledAt: Instant;
   #pausedUntil: Instant;
+  #hasImagesToStore = false;
   #planAt: Instant = Number.POSITIVE_INFINITY;
 
   constructor(ports: ActingPorts, signal: AbortSignal) {
@@ -83,7 +85,14 @@ export class ImageCopiesLoop {
         return TABLES.includes(change.table) && this.#noteChange(job && needsEarlyPull(job));
       },
       plan: (tx, clockWentBack) => this.#pass(tx, clockWentBack),
-      execute: async (next) => (Number.isFinite(next) ? next : null),
+      execute: async (next) => {
+        if (this.#hasImagesToStore)
+          await ports.store.update((tx) => {
+            for (const one of withReportedImages(tx, this.#view)) tx.update("service", one);
+          });
+        this.#hasImagesToStore = false;
+        return Number.isFinite(next) ? next : null;
+      },
       failure: "cannot plan the copies of images",
     });
   }
@@ -125,6 +134,7 @@ export class ImageCopiesLoop {
     if (now >= this.#planAt || clockWentBack) {
       this.#view.witnesses.update(tx, this.#holdings);
       this.#planAt = this.copies.plan(tx, now);
+      this.#hasImagesToStore = withReportedImages(tx, this.#view).length > 0;
       const pauseMs = Math.max(PAUSE_MS, (clock.now() - now) * PAUSE_FACTOR);
       this.#pausedUntil = now + Math.min(pauseMs, MAX_PAUSE_MS);
     }

@@ -20,7 +20,6 @@ import { CHECKED_VARIABLES } from "../../control/emptied-credentials.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
 import { warnOfLostCount, withFileCount, withKeptCount } from "../../control/kept-count.ts";
-import { GUARDED_TAGS } from "../../control/moved-tag.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { COMPARISONS } from "../../image-volumes/hidden-files.ts";
@@ -36,6 +35,7 @@ import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
 import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
+import { OUTDATED } from "./kept-image.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { deployNetworks } from "./network-writes.ts";
@@ -51,7 +51,7 @@ import {
 import { noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
-import { lastImages, withProtections } from "./protections.ts";
+import { withProtections } from "./protections.ts";
 import { acceptRollbacks, retried, withShortTimeKept } from "./retries.ts";
 import {
   attemptsOf,
@@ -86,7 +86,6 @@ export function deployStack(
 function apply(write: StackWrite, deploy: Deploy): StackResult {
   const { tx, stack, outcome, review } = write;
   review.intent = "deploy";
-  review.note(GUARDED_TAGS, deploy.guardedTags);
   if (deploy.checksVariables) review.note(CHECKED_VARIABLES, true);
   const history = historyOfStack(tx, stack, failingIn(write));
   const variables = deployVariables(write, history, deploy);
@@ -127,7 +126,6 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     later,
     wanted.flatMap(({ stored }) => stored ?? []),
   );
-  const images = deploy.isCheck && lastImages(write, wanted);
   // A check comes before the build, when the new images may not exist.
   if (!deploy.isCheck && outcome.refusals.length === 0) review.note(COMPARISONS, comparisons);
   review.note(SEEN_VOLUMES, deploy.seen);
@@ -158,11 +156,13 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const cause = { cause: "deploy", origin: "deploy" } as const;
   const version = finishWrite(write, history, files, cause, { commit, isDirty, variables });
   acceptRollbacks(tx, wanted.filter(isUnchanged));
+  const isIdle = !outcome.isChanged && !deploy.isPart;
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   noteFileCounts(write, asked);
   const Started = startStopped(write, wanted);
+  if (isIdle && Started.length === 0) review.note(OUTDATED, deploy.outdated);
   awaitSteps(write, attempts, deploy.endsSteps);
-  const result = { ...outcome.result(version), ...images, ...(Started.length > 0 && { Started }) };
+  const result = { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
   const { began, prunes, kept, source } = deploy;
   if (began === undefined) return result;
   const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];
@@ -241,11 +241,13 @@ export function wantedService(
   if (stored !== undefined) checkUpdate(stored.spec, complete);
   const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
   const login = deploy.logins.get(name) ?? stored?.registryAuth;
-  if (deploy.anonymousVolumes === undefined) return [{ spec, stored, login, file: given }];
+  const newest = deploy.guardedTags?.has(name) === false && { ranImage: "" };
+  const asked = { login, file: given, ...newest };
+  if (deploy.anonymousVolumes === undefined) return [{ spec, stored, ...asked }];
   const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
   const seen = deploy.seen.get(name) ?? {};
   const kept = keepVolumes(tx, { spec, stored, seen, unused, renewal });
-  return [{ ...kept, login, file: given, isAdopted: kept.stored !== stored }];
+  return [{ ...kept, ...asked, isAdopted: kept.stored !== stored }];
 }
 
 function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {

@@ -5,6 +5,7 @@ import { noteChanges } from "./changes.ts";
 import { deployStack } from "./deploy.ts";
 import { notePrune } from "./docker-deploys.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
+import { KEPT_IMAGE } from "./kept-image.ts";
 import { FIXED_NETWORK } from "./network-changes.ts";
 import { announceRemoval, beginCommand, OVERTAKEN } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
@@ -19,7 +20,14 @@ import { listStackVolumes } from "./volumes.ts";
 export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
-  rules: [OVERTAKEN, FIXED_NETWORK, STACK_VARIABLES, EARLIER_VARIABLE, IMPORT_OVERWRITES],
+  rules: [
+    OVERTAKEN,
+    FIXED_NETWORK,
+    STACK_VARIABLES,
+    EARLIER_VARIABLE,
+    IMPORT_OVERWRITES,
+    KEPT_IMAGE,
+  ],
   checkRollback: earlierValueWarnings,
   beforeRemove: notePrune,
   aroundWrite: noteChanges,

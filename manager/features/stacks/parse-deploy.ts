@@ -76,6 +76,7 @@ const DEPLOY = object({
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
   GuardedTags: list(string),
+  Outdated: list(string),
   Untimed: list(string),
 });
 
@@ -92,7 +93,9 @@ export interface Deploy {
   /** The keys of the names that those files don't define. */
   readonly orphans: ReadonlySet<string>;
   /** Names of services. */
-  readonly guardedTags: ReadonlySet<string>;
+  readonly guardedTags: ReadonlySet<string> | undefined;
+  /** Names of services. */
+  readonly outdated: readonly string[];
   /** Names of services. */
   readonly untimed: ReadonlySet<string>;
   readonly isCheck: boolean;
@@ -153,7 +156,8 @@ export function parseDeploy(document: unknown): Deploy {
     kept: new Set(given.Keep?.map(nameKey)),
     files: given.Files,
     orphans: new Set(given.Orphans?.map(nameKey)),
-    guardedTags: new Set(given.GuardedTags),
+    guardedTags: given.GuardedTags && new Set(given.GuardedTags),
+    outdated: given.Outdated ?? [],
     untimed: new Set(given.Untimed),
     isCheck: Check,
     checksVariables: given.ChecksVariables === true,

@@ -1,7 +1,5 @@
-/** Applies the core's protections of ports, sockets and images to a stack's services. */
+/** Applies the core's protections of ports and sockets to a stack's services. */
 
-import type { StackResult } from "../../../shared/domain/api/stack.ts";
-import { lastImageOf } from "../../control/moved-tag.ts";
 import { earlierIn } from "../../protections/earlier.ts";
 import { protectSpec } from "../../protections/protect.ts";
 import { nameOf } from "./members.ts";
@@ -19,18 +17,4 @@ export function withProtections(
     outcome.warn("service", nameOf(one), notes);
     return { ...one, spec };
   });
-}
-
-/** Returns `LastImages` of a `Check`, whose services have been written. */
-export function lastImages(
-  { tx, views }: StackWrite,
-  wanted: readonly WantedService[],
-): Pick<StackResult, "LastImages"> {
-  const entries = wanted
-    .flatMap(({ spec, stored }) => (stored ? [] : tx.by("service", "name", spec.Name ?? "")))
-    .flatMap((service) => {
-      const image = lastImageOf(tx, service, views, true);
-      return image === undefined ? [] : [[nameOf(service), image] as const];
-    });
-  return entries.length > 0 ? { LastImages: Object.fromEntries(entries) } : {};
 }

@@ -2,6 +2,7 @@
 
 import type { StackRollback } from "../../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { isSameTemplate } from "../../../shared/domain/images/unpinned-writer.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import {
   DEFAULT_START_TIMEOUT_MS,
@@ -43,6 +44,7 @@ import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
 import { repositoryOf } from "../../volumes/mounts/twins.ts";
+import { ranImageOf } from "../../volumes/ran-images.ts";
 import { sharingIn } from "../../volumes/sharing.ts";
 import { isOutdatedCertificate } from "../sites/certificates/checks.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
@@ -242,7 +244,25 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
   const isCommand = modeOf(spec).endsWith("job") || awaited.includes(nameKey(spec.Name));
   const timed = isCommand ? scaled : withTimeToStart(scaled, stored.spec);
   const withData = withPresentVolumes(timed, stored.spec);
-  return { spec: withForceUpdateOf(stored.spec, withData), stored, login: loginOf(stored, then) };
+  const back = withForceUpdateOf(stored.spec, withData);
+  const ranImage = ranImageIn(tx, stored, then.spec, target.version);
+  return { spec: back, stored, login: loginOf(stored, then), ...(ranImage && { ranImage }) };
+}
+
+/** A version of the stack has the last of the service's own versions that was written by then. */
+function ranImageIn(
+  tx: ReadTx,
+  service: Service,
+  spec: ServiceSpec,
+  version: StackVersion,
+): string | undefined {
+  const index = version.meta.versionIndex || Number.POSITIVE_INFINITY;
+  const versions = tx
+    .by("specRevision", "service", service.id)
+    .filter((one) => isSameTemplate(one.spec, spec))
+    .sort((a, b) => a.specVersion - b.specVersion);
+  const then = versions.findLast(({ meta }) => meta.versionIndex <= index);
+  return then && ranImageOf(service, then.specVersion);
 }
 
 /** A deploy's short `--timeout` counts for that deploy alone, and must not stop a rollback's task. */
@@ -272,8 +292,8 @@ function loginOf(stored: Service, then: StackService): Uint8Array | undefined {
   return (isSame ? stored.registryAuth : undefined) ?? then.registryAuth;
 }
 
-function imageWarnings({ spec }: WantedService): readonly string[] {
+function imageWarnings({ spec, ranImage }: WantedService): readonly string[] {
   const image = imageOf(spec);
-  if (image.includes("sha256:") || isHostImage(image)) return [];
+  if (ranImage || image.includes("sha256:") || isHostImage(image)) return [];
   return [`${image} had no digest in that version, so each node runs what this name means today`];
 }

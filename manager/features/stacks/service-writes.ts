@@ -28,6 +28,7 @@ import {
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { mayExceedLimit, withinTaskLimit } from "../../task-limit/limit-writes.ts";
+import { ranImageOf, withRanImage } from "../../volumes/ran-images.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 
@@ -42,6 +43,8 @@ export interface WantedService {
   readonly isAdopted?: boolean;
   /** Say what becomes of its anonymous volumes. */
   readonly notices?: readonly string[];
+  /** For a spec without a digest: the image that its tasks get. Empty for the tag's newest. */
+  readonly ranImage?: string;
 }
 
 export interface Reason {
@@ -140,7 +143,9 @@ function plan(write: StackWrite, wanted: WantedService, reason: Reason): Service
   const spec = keepUnchanged(stored.spec, wanted.spec);
   const origin = reason.kind === "rollback" && ({ origin: "manual-rollback" } as const);
   const changed = changedService(stored, spec, login, now, { cause: reason.cause, ...origin });
-  const next = withRoomInHistory(write.tx, withoutUndeployed(write.tx, changed));
+  const { ranImage = ranImageOf(changed.service, changed.service.specVersion) } = wanted;
+  const pinned = { ...changed, service: withRanImage(changed.service, ranImage || undefined) };
+  const next = withRoomInHistory(write.tx, withoutUndeployed(write.tx, pinned));
   if (reason.kind === "deploy") return next;
   // A version that has run needs no canary. Without rules for a rollback those of an update hold,
   // so that a service that starts its new tasks first also goes back without a gap.

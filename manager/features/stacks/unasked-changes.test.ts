@@ -1,12 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { NODE_ID } from "../../gateway/testing/gateway.ts";
-import { newMeta } from "../../store/new-meta.ts";
 import { app, shopForTest } from "./testing.ts";
 
 const pinned = (tag: string, digit: string): string => `${tag}@sha256:${digit.repeat(64)}`;
 const ROWS = { Type: "volume", Source: "rows", Target: "/rows" };
-const login = (entry: object) => ({ RegistryAuth: { shop_db: btoa(JSON.stringify(entry)) } });
-const LOGIN = login({ username: "ada", password: "s3cret" });
 
 /** Sends the second spec as `docker stack deploy` does. Returns the refusal, or nothing. */
 async function dockerUpdate(before, after, query = "") {
@@ -20,142 +16,25 @@ async function dockerUpdate(before, after, query = "") {
   return status === 200 ? "" : json.message;
 }
 
-test("a check without a guard lists what needs a yes, and its deploy is refused", async () => {
-  const shop = await shopForTest();
-  const db = (digit: string) => ({
-    Services: [app("db", { Image: pinned("postgres:latest", digit), Mounts: [ROWS] })],
-  });
-  await shop.deploy(db("1"));
-  const moved = { Spec: db("2"), GuardedTags: ["shop_db"] };
-  const send = (query: string, Check: boolean) =>
-    shop.ask("POST", `/skep/v1/stacks/shop/deploy${query}`, { ...moved, Check });
-  expect((await send("", true)).json.Refusals).toMatchObject([{ IsGuarded: true }]);
-  expect((await send("?guard=refuse", true)).json.Refusals).toMatchObject([{ IsGuarded: true }]);
-  expect((await send("", false)).status).toBe(400);
-});
-
-describe("a tag that has moved", () => {
-  async function redeploy(tag: string, { Mounts = [ROWS], guard = "refuse", ...rest } = {}) {
+describe("a deploy whose service keeps an outdated image", () => {
+  async function redeploy(name: string, { Env, Check = false, query = "" } = {}) {
     const shop = await shopForTest();
-    await shop.deploy({ Services: [app("db", { Image: pinned(tag, "1"), Mounts })] });
-    const before = shop.index();
-    const Spec = { Services: [app("db", { Image: pinned(tag, "2"), Mounts })] };
-    const body = { Spec, GuardedTags: ["shop_db"], ...rest };
-    const { text } = await shop.ask("POST", `/skep/v1/stacks/shop/deploy?guard=${guard}`, body);
-    return { text, isStored: shop.index() !== before };
+    const db = (more) => app("db", { Image: pinned(name, "1"), Mounts: [ROWS], ...more });
+    await shop.deploy({ Services: [db({})] });
+    const body = { Spec: { Services: [db({ Env })] }, Outdated: ["shop_db"], Check };
+    return shop.ask("POST", `/skep/v1/stacks/shop/deploy${query}`, body);
   }
 
-  test.each([
-    ["postgres:latest", {}],
-    ["postgres:alpine3.20", {}],
-    ["mysql:lts-oraclelinux9", {}],
-    ["reg.example:5000/db:stable", {}],
-    ["postgres:latest", { Mounts: [{ Type: "volume", Target: "/rows" }] }],
-    ["postgres:latest", LOGIN],
-    ["bitnami/postgresql:latest", LOGIN],
-    ["reg.example/db:latest", login({ serveraddress: "reg.example" })],
-  ])("is refused for %s with %j", async (tag, more) => {
-    expect(await redeploy(tag, more)).toEqual({
-      text: expect.stringMatching(/shop_db has data.* has moved.*pull_policy.*--pull always/),
-      isStored: false,
-    });
+  test.each(["", "?guard=refuse"])("needs a yes, which a check lists ('%s')", async (query) => {
+    const { json } = await redeploy("acme/wiki:1", { Check: true, query });
+    expect(json.Refusals).toMatchObject([{ IsGuarded: true }]);
+    expect((await redeploy("acme/wiki:1", { query })).status).toBe(400);
   });
 
-  test.each([
-    ["postgres:17", {}],
-    ["postgres:17.2-alpine3.20", {}],
-    ["timescale/timescaledb:latest-pg17", {}],
-    ["prom/prometheus:v3", {}],
-    ["nginx:latest", { Mounts: [] }],
-    ["nginx:latest", { Mounts: [{ ...ROWS, ReadOnly: true }] }],
-    ["acme/shop:latest", LOGIN],
-    ["reg.example/postgres:main", LOGIN],
-    ["postgres:latest", { GuardedTags: [] }],
-  ])("simply deploys for %s with %j", async (tag, more) => {
-    expect(await redeploy(tag, more)).toEqual({
-      text: expect.not.stringContaining("has moved"),
-      isStored: true,
-    });
+  test("needs none for a well-known database, or with another change", async () => {
+    expect((await redeploy("bitnami/postgresql:latest")).status).toBe(200);
+    expect((await redeploy("acme/wiki:1", { Env: ["A=1"] })).status).toBe(200);
   });
-
-  test("deploys with a warning after a yes", async () => {
-    expect(await redeploy("postgres:latest", { guard: "accept" })).toEqual({
-      text: expect.stringContaining("has moved"),
-      isStored: true,
-    });
-  });
-
-  test.each([
-    [
-      "postgres:latest",
-      {},
-      /--resolve-image changed.*service update --image postgres:latest shop_db/,
-    ],
-    ["postgres:latest", { Runtime: "container" }, /^$/],
-    ["postgres:17", {}, /^$/],
-    ["shop:latest", {}, /^$/],
-  ])("the docker CLI's %s with %j", async (tag, TaskTemplate, answer) => {
-    const Labels = { "com.docker.stack.image": tag };
-    const db = (digit) =>
-      app("db", { Image: pinned(tag, digit), Mounts: [ROWS] }, { Labels, TaskTemplate });
-    expect(await dockerUpdate(db("1"), db("2"))).toMatch(answer);
-  });
-});
-
-describe("a tag that has moved since a removal", () => {
-  const LATEST = "postgres:latest";
-  const db = (
-    Image: string,
-    { name = "db", Mounts = [ROWS], written = Image.split("@")[0] } = {},
-  ) => app(name, { Image, Mounts }, { Labels: { "com.docker.stack.image": written } });
-
-  async function removed(tag = LATEST) {
-    const shop = await shopForTest();
-    await shop.deploy({ Services: [db(pinned(tag, "1"))] });
-    const home = { nodeId: NODE_ID, hostname: "m1", engine: "", identity: "", used: true };
-    await shop.store.update((tx) =>
-      tx.create("volumeHome", { id: "rows", meta: newMeta(), ...home }),
-    );
-    await shop.ok("DELETE", "/services/shop_db");
-    const up = (spec, rest = {}) =>
-      shop.deploy({ Services: [spec] }, { GuardedTags: [spec.Name], ...rest });
-    return { ...shop, up };
-  }
-
-  test.each(["db", "renamed"])("is refused for %s, until it keeps its image", async (name) => {
-    const shop = await removed();
-    const before = shop.index();
-    await expect(shop.up(db(pinned(LATEST, "2"), { name }))).rejects.toThrow(/has moved/);
-    expect(shop.index()).toBe(before);
-    const { LastImages } = await shop.up(db("postgres", { name }), { Check: true });
-    expect(LastImages).toEqual({ [`shop_${name}`]: pinned(LATEST, "1") });
-    await shop.up(db(LastImages[`shop_${name}`], { name }));
-    expect(shop.service(`shop_${name}`)).toBeDefined();
-  });
-
-  test.each([
-    ["the newest was asked for", LATEST, LATEST, { GuardedTags: [] }],
-    ["the tag names a major version", "postgres:17", "postgres:17", {}],
-    ["the file has another tag", LATEST, "postgres:alpine", {}],
-    ["the image is the team's own", "acme/db:latest", "acme/db:latest", LOGIN],
-  ])("simply deploys if %s", async (_, before, after, rest) => {
-    const shop = await removed(before);
-    await shop.up(db(pinned(after, "2")), rest);
-    expect(shop.service("shop_db")).toBeDefined();
-  });
-
-  test.each(["1", "2"])(
-    "is refused for the docker CLI, until its file names image %s",
-    async (digit) => {
-      const shop = await removed();
-      const { json } = await shop.ask("POST", "/services/create", db(pinned(LATEST, "2")));
-      const written = pinned(LATEST, digit);
-      expect(json.message).toContain(`with image: ${written}`);
-      expect(shop.service("shop_db")).toBeUndefined();
-      await shop.stockDeploy(db(written, { written }));
-      expect(shop.service("shop_db")).toBeDefined();
-    },
-  );
 });
 
 describe("a running credential", () => {

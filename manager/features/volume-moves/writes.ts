@@ -115,6 +115,7 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
       identity,
       ...(before?.series !== undefined && { series: before.series }),
       ...(hostnames && { hostnames }),
+      ...(before?.image !== undefined && { image: before.image }),
     };
     const records = recordsOf(tx);
     const isTaken = (one: VolumeCopy): boolean =>

@@ -5,6 +5,7 @@ import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts"
 import type { ManagerFeature } from "../../api/feature.ts";
 import { keepReports } from "../../api/keep-reports-loop.ts";
 import { seldom } from "../../checks/finding.ts";
+import { noteImageAtHomes } from "../../volumes/image-of-data.ts";
 import { REPLICATED_LABEL, VOLUME_LABEL } from "../../volumes/labels.ts";
 import { noteRemoval } from "../../volumes/mounts/records.ts";
 import { volumeWarnings } from "../../volumes/warnings.ts";
@@ -35,7 +36,10 @@ export const VOLUMES: ManagerFeature = {
   ],
   labels: [VOLUME_LABEL, REPLICATED_LABEL, PATHS_LABEL, FOLDERS_LABEL],
   check: volumeWarnings,
-  beforeRemove: noteRemoval,
+  beforeRemove(tx, service) {
+    noteRemoval(tx, service);
+    noteImageAtHomes(tx, service);
+  },
   serviceActions: { "accept-data": acceptNewData },
   duty: startHomes,
   actingDuty(ports, signal) {

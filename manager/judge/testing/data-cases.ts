@@ -4,10 +4,8 @@ import { app, replicas } from "../../features/stacks/testing.ts";
 import { placeOf } from "../../features/volume-backups/place.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { DEPLOYS, edit, label, labelled, OF_FILES, only, sending, volume } from "./case-parts.ts";
+import { DEPLOYS, edit, label, labelled, only, sending, volume } from "./case-parts.ts";
 import { doorsOf, ROLLBACK_DOORS, SPEC_DOORS } from "./world.ts";
-
-const pinned = (digit) => `postgres:latest@sha256:${digit.repeat(64)}`;
 
 const DB = app("db", volume("data"));
 const LEAVE = [
@@ -15,12 +13,6 @@ const LEAVE = [
   (world) => world.ok("POST", "/skep/v1/volumes/leave", { Names: ["data"] }).then(() => ({})),
 ];
 const SHARED = { "skep.volume": "shared" };
-const POSTGRES = (digit) =>
-  app(
-    "db",
-    { Image: pinned(digit), ...volume("data") },
-    { Labels: { "com.docker.stack.image": "postgres:latest" } },
-  );
 function ending(verb, more = {}) {
   return (world, query, body) =>
     world.post(`/skep/v1/${verb}`, query, { Services: ["shop_db"], ...more, ...body });
@@ -148,27 +140,10 @@ export const DATA_CASES = {
       ways: [["`restic key add`", () => ({ yes: "accept=backup-password" })]],
     },
   ],
-  "moved-tag": [
-    edit(
-      POSTGRES("1"),
-      POSTGRES("2"),
-      [["Keep its image", sending(POSTGRES("1"))]],
-      { ...DEPLOYS, ...OF_FILES },
-      { GuardedTags: ["shop_db"] },
-    ),
-    edit(
-      POSTGRES("1"),
-      POSTGRES("2"),
-      [["pull_policy: always", () => ({ GuardedTags: [] })]],
-      only(SPEC_DOORS, "skep up"),
-      { GuardedTags: ["shop_db"] },
-    ),
-    edit(
-      POSTGRES("1"),
-      POSTGRES("2"),
-      [["docker service update --image", () => ({ door: SPEC_DOORS["docker service update"] })]],
-      OF_FILES,
-    ),
+  "kept-image": [
+    edit(DB, DB, [["pull_policy: missing", () => ({ Outdated: [] })]], DEPLOYS, {
+      Outdated: ["shop_db"],
+    }),
   ],
   "hidden-files": [
     edit(LASTING("db:1"), LASTING("db:2"), [

@@ -34,6 +34,9 @@ export interface StartReport extends CommandStart {
   readonly WithVariables?: readonly string[];
 }
 
+/** What a deploy wants for a service whose tag may have moved. */
+export type PullWish = "newest" | "unasked" | "missing" | "never";
+
 export interface StackDeploy {
   readonly Spec: StackSpec;
   /** The deploy is refused if it would undo what a command that began later has asked for. */
@@ -80,15 +83,14 @@ export interface StackDeploy {
    */
   readonly AnonymousVolumes?: "keep" | "renew";
   /**
-   * The names of services for which nobody has asked for a newer image. A moved tag is guarded,
-   * unless it names a major version or the team's own image.
+   * The names of services for which nobody has asked for a newer image, so that data keep the one
+   * that wrote them. The default is all services.
    */
   readonly GuardedTags?: readonly string[];
-  /**
-   * By the name of a new service: the image of `LastImages` that it gets, unless its image's name
-   * means one that was built in the cluster.
-   */
-  readonly KeptImages?: Readonly<Record<string, string>>;
+  /** By the name of such a service. Your own image stays too then, and `never` refuses a missing one. */
+  readonly PullPolicies?: Readonly<Record<string, "missing" | "never">>;
+  /** skepd adds this: the services that keep an image although its tag has moved. */
+  readonly Outdated?: readonly string[];
   /**
    * The names of services for which nobody has asked for a time to start. Such a service keeps a
    * short time if it runs, and the deploy changes nothing else about it.
@@ -202,8 +204,6 @@ export interface StackResult {
   readonly LastSource?: ProjectSource | undefined;
   /** Only for the `Check` of a new stack. */
   readonly Namesakes?: readonly Namesake[];
-  /** Only for a `Check`, by the name of a new service: the image that last wrote its data, if its tag is guarded. */
-  readonly LastImages?: Readonly<Record<string, string>>;
   readonly Changes: readonly StackChange[];
   /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;

@@ -7,6 +7,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field UpdateStatus.requestsJson","level":8,"path":["updateStatus","requests"]},
     {"name":"the field MigrationPlace.hostname","level":8,"path":["migration","places","hostname"]},
     {"name":"the field Service.fileReplicas","level":8,"path":["fileReplicas"]},
+    {"name":"the field Service.ranImages","level":8,"path":["ranImages"]},
+    {"name":"the field RanImage.specVersion","level":8,"path":["ranImages","specVersion"]},
+    {"name":"the field RanImage.image","level":8,"path":["ranImages","image"]},
   ],
   task: [
     {"name":"the field Task.hostname","level":8,"path":["hostname"]},
@@ -20,6 +23,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   volumeHome: [
     {"name":"the field VolumeHome.hostnames","level":8,"path":["hostnames"]},
+    {"name":"the field VolumeHome.image","level":8,"path":["image"]},
   ],
   mountRecord: [
     {"name":"the field MountRecord.writers","level":8,"path":["writers"]},

@@ -141,6 +141,8 @@ export interface Service {
   readonly confined?: readonly string[];
   /** The replicas that its stack's file has named at the last deploy, if any. */
   readonly fileReplicas?: number;
+  /** What its versions without a digest have run, if it writes data. Oldest first. */
+  readonly ranImages?: readonly RanImage[];
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -179,6 +181,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.owner !== undefined) wire.owner = value.owner;
   if (value.confined !== undefined) wire.confined = value.confined.slice();
   if (value.fileReplicas !== undefined) wire.fileReplicas = value.fileReplicas;
+  if (value.ranImages !== undefined) wire.ranImages = value.ranImages.map(encodeRanImage);
   return wire;
 }
 
@@ -218,6 +221,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.owner) value.owner = wire.owner;
   if (wire.confined?.length) value.confined = decodeList(wire.confined);
   if (wire.fileReplicas !== undefined && wire.fileReplicas !== null) value.fileReplicas = wire.fileReplicas;
+  if (wire.ranImages?.length) value.ranImages = decodeList(wire.ranImages, decodeRanImage);
   return value;
 }
 
@@ -662,6 +666,8 @@ export interface VolumeHome {
   readonly series?: string;
   /** comes from a backup of the cluster, and may be outdated */
   readonly isRestored?: boolean;
+  /** of the last writer that was removed, with its digest */
+  readonly image?: string;
   /** as in FoundVolume */
   readonly isBound?: boolean;
 }
@@ -683,6 +689,7 @@ export function encodeVolumeHome(value: VolumeHome): skep.v1.VolumeHome.$Propert
   if (value.hostnames !== undefined) wire.hostnames = value.hostnames.map(encodeKeptHostname);
   if (value.series !== undefined) wire.series = value.series;
   if (value.isRestored !== undefined) wire.isRestored = value.isRestored;
+  if (value.image !== undefined) wire.image = value.image;
   if (value.isBound !== undefined) wire.isBound = value.isBound;
   return wire;
 }
@@ -704,6 +711,7 @@ export function decodeVolumeHome(wire: skep.v1.VolumeHome.$Properties): VolumeHo
   if (wire.hostnames?.length) value.hostnames = decodeList(wire.hostnames, decodeKeptHostname);
   if (wire.series) value.series = wire.series;
   if (wire.isRestored) value.isRestored = wire.isRestored;
+  if (wire.image) value.image = wire.image;
   if (wire.isBound) value.isBound = wire.isBound;
   return value;
 }
@@ -2346,6 +2354,29 @@ export function decodeImageVolumes(wire: skep.v1.ImageVolumes.$Properties): Imag
   const value: Draft<ImageVolumes> = {
     image: wire.image ?? "",
     paths: decodeList(wire.paths),
+  };
+  return value;
+}
+
+/** See manager/volumes/ran-images.ts. */
+export interface RanImage {
+  readonly specVersion: number;
+  /** with its digest; empty: unknown */
+  readonly image: string;
+}
+
+export function encodeRanImage(value: RanImage): skep.v1.RanImage.$Properties {
+  const wire: skep.v1.RanImage.$Properties = {
+    specVersion: value.specVersion,
+    image: value.image,
+  };
+  return wire;
+}
+
+export function decodeRanImage(wire: skep.v1.RanImage.$Properties): RanImage {
+  const value: Draft<RanImage> = {
+    specVersion: wire.specVersion ?? 0,
+    image: wire.image ?? "",
   };
   return value;
 }

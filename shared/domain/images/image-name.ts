@@ -9,3 +9,8 @@ export function taggedImage(image: string): string {
   const tagged = familiar.lastIndexOf(":") > familiar.lastIndexOf("/");
   return tagged ? familiar : `${familiar}:latest`;
 }
+
+/** `shop:7@sha256:…` is `shop:7`, and so is `docker.io/library/shop:7`. */
+export function nameOfImage(image: string): string {
+  return taggedImage(image.split("@")[0] ?? "");
+}

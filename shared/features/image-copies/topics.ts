@@ -82,6 +82,10 @@ export function imageKey(image: string): string {
 /** Begins the key of the image that a task with data and an unpinned tag has run. Its id follows. */
 export const TASK_KEY = "task ";
 
+export function withDigests(id: string, digests: readonly string[]): HeldImage {
+  return { id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
+}
+
 export function isSameImage(a: HeldImage, b: HeldImage): boolean {
   return a.id === b.id || a.digests.some((digest) => b.digests.includes(digest));
 }

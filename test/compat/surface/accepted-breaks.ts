@@ -14,6 +14,12 @@ function lacksDiscarding(field: string, presence = ""): string {
 export const ACCEPTED_BREAKS: readonly string[] = [
   "POST /skep/v1/stacks/{}/deploy: body.AdoptsLater is gone",
   "POST /skep/v1/stacks/{}/run: body.AdoptsLater is gone",
+  "POST /skep/v1/stacks/{}/deploy: body.KeptImages is gone",
+  "POST /skep/v1/stacks/{}/run: body.KeptImages is gone",
+  "GET /skep/v1/stacks/{}/rollback: answer.LastImages is gone",
+  ...["deploy", "removal", "rollback", "run", "variables"].map(
+    (route) => `POST /skep/v1/stacks/{}/${route}: answer.LastImages is gone`,
+  ),
   lacksDiscarding("GET /skep/v1/volume-moves: answer[].Step"),
   lacksDiscarding("GET /skep/v1/volume-moves/{}: answer.Step"),
   lacksDiscarding("POST /skep/v1/recovery/volume: answer.Step", "optional "),

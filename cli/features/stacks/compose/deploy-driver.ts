@@ -41,8 +41,8 @@ import {
   buildImages,
   builtServices,
   type ImageOptions,
-  keptImages,
   nameImages,
+  pullFields,
   withPullFlag,
   yieldNames,
 } from "./images/images-driver.ts";
@@ -92,14 +92,13 @@ interface Retry {
 interface Prepared {
   readonly cluster: ClusterFacts;
   readonly spec: StackSpec;
-  readonly lastImages: StackResult["LastImages"];
   /** What does not depend on the images. */
   readonly request: Pruning &
     Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes" | "Variables">;
 }
 
 interface Checked extends Conversion {
-  readonly earlier: EarlierDeploys & Pick<StackResult, "LastImages">;
+  readonly earlier: EarlierDeploys;
   readonly findings: readonly Finding[];
 }
 
@@ -203,7 +202,7 @@ async function prepare(
     ...storage,
     ...variables,
   };
-  return { cluster, spec, request, lastImages: checked?.earlier.LastImages };
+  return { cluster, spec, request };
 }
 
 function variablesIn({ stored }: ResolvedProject): Pick<StackDeploy, "Variables"> {
@@ -224,7 +223,7 @@ async function buildAndDeploy(
   const { isPlan, began, promoted } = options;
   const reading = retry?.reading ?? readCheckout(folder);
   const prepared = await prepare(context, resolved, options, reading);
-  const { cluster, spec, request, lastImages = {} } = prepared;
+  const { cluster, spec, request } = prepared;
   const builds =
     isPlan || promoted
       ? { built: builtServices(resolved, options) }
@@ -243,7 +242,7 @@ async function buildAndDeploy(
   const images = promoted
     ? withPromotedImages(project, named, promoted)
     : await settleRebuilds(context, named, rebuilds);
-  const { services, logins, guardedTags } = images;
+  const { services, logins } = images;
   const { at = began, left = MAX_RETRIES } = retry ?? {};
   await options.toPreview?.awaitData();
   const deploy = {
@@ -254,8 +253,7 @@ async function buildAndDeploy(
     ...request,
     ChecksVariables: true,
     RegistryAuth: logins,
-    GuardedTags: guardedTags,
-    ...keptImages(project, images, lastImages),
+    ...pullFields(images),
     Untimed: options.timeoutMs === undefined ? untimedServices(project) : [],
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),

@@ -4,6 +4,7 @@ import { onSystem } from "../../../../shared/domain/advice.ts";
 import { dependenciesOf } from "../../../../shared/domain/labels/after-labels.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../../shared/domain/objects.ts";
 import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { causeOf } from "../../../../shared/domain/task-reasons/cause.ts";
 import { withoutLastResorts } from "../../../../shared/domain/task-reasons/last-resorts.ts";
 import { refusalsText } from "../../../../shared/domain/task-reasons/placement.ts";
@@ -38,6 +39,7 @@ import { predecessorText, REPLACING } from "../../../volumes/mounts/words.ts";
 import { isAwaiting } from "../../../volumes/mounts/writers.ts";
 import { holdsTasks, isHeldByMove } from "../../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../../volumes/policy.ts";
+import { keepsImageInUpdates } from "../../../volumes/ran-images.ts";
 import { emptyStartOf } from "../../../volumes/recovery.ts";
 import { tieFactsOf, trackedVolumesOf } from "../../../volumes/ties.ts";
 import { VolumeView } from "../../../volumes/volume-view.ts";
@@ -212,7 +214,9 @@ function lacksEarlierImage(scene: ServiceScene, task: Task): Trouble | undefined
     sinceMs: task.meta.createdMs,
     next: {
       text: "If the tag's new image can read the data, start that. Otherwise, deploy the earlier version by its own tag.",
-      command: sh`skep service restart ${scene.name}`,
+      command: keepsImageInUpdates(scene.service)
+        ? sh`skep service update --image ${imageOf(scene.service.spec)} ${scene.name}`
+        : sh`skep service restart ${scene.name}`,
     },
     evidence: { task: task.id },
     nodeId: task.nodeId,

@@ -4,10 +4,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand, SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
-import { startHostsRegistry } from "../../../lib/registry.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
 import { BUILT, builtProject, contentOf } from "./built-project.ts";
+import { KEPT_IMAGES } from "./kept-images.ts";
 
 const IDLE = { init: true, command: ["sleep", "1d"] };
 const PLATFORMS = ["linux/s390x", "linux/arm64", "linux/amd64"];
@@ -85,73 +85,6 @@ async function fullDisk(stage: Stage): Promise<void> {
   }
   await ok(stage.skepIn(folder, "up", "--no-build"));
   assert.equal(await contentOf(stage, "full_web"), "new");
-}
-
-async function movedTag(stage: Stage): Promise<void> {
-  const { manager } = stage;
-  const { address } = await startHostsRegistry(stage.hosts, true);
-  const [latest, major] = [`${address}/postgres:latest`, `${address}/postgres:17`];
-  const move = async (content: string): Promise<void> => {
-    const [vendor, folder] = [stage.host(3), builtProject(stage, "db", content)];
-    await vendor.engine("build", "-t", latest, "-t", major, folder);
-    for (const tag of [latest, major]) await vendor.engine("push", tag);
-    await manager.engine(
-      "build",
-      "-t",
-      "ours:latest",
-      builtProject(stage, "ours", `our ${content}`),
-    );
-  };
-  const deploy = { update_config: { monitor: "1s" } };
-  const project = (name: string, images: Record<string, string>, stateless = {}): string => {
-    const keys = Object.keys(images);
-    const services = keys.map((key) => [
-      key,
-      { ...IDLE, deploy, image: images[key], volumes: [`${key}:/rows`] },
-    ]);
-    const volumes = Object.fromEntries(keys.map((key) => [key, {}]));
-    return stage.project(name, {
-      version: "3.9",
-      services: { ...Object.fromEntries(services), ...stateless },
-      volumes,
-    });
-  };
-  const cache = { ...IDLE, deploy, image: latest };
-  const folder = project("moved", { db: latest, named: major, ours: "ours:latest" }, { cache });
-  const up = (...flags: readonly string[]) => stage.skepIn(folder, "up", ...flags);
-  const file = join(project("docked", { db: latest }), "compose.yaml");
-  const docker = (...flags: readonly string[]) =>
-    manager.docker("stack", "deploy", "-c", file, ...flags, "docked");
-  const doubt = /_db has data, and gets another image only because the tag \S+ has moved/;
-  await move("16");
-  await ok(up());
-  await ok(docker());
-  await move("17");
-  const before = await specOf(stage, "moved_cache");
-  const refusal = await refused(up());
-  assert.match(refusal, doubt);
-  assert.doesNotMatch(refusal, /moved_(cache|named|ours)|--yes/);
-  assert.match(
-    await refused(shell(stage, folder, 'echo n | CI= script -qec "skep up" /dev/null')),
-    doubt,
-  );
-  await ok(up("--pull", "missing"));
-  assert.deepEqual(await specOf(stage, "moved_cache"), before);
-  assert.equal(await contentOf(stage, "moved_db"), "16");
-  assert.doesNotMatch(await ok(up("--pull", "always")), doubt);
-  assert.equal(await contentOf(stage, "moved_db"), "17");
-
-  assert.match(await refused(docker()), doubt);
-  await ok(docker("--resolve-image", "changed"));
-  assert.equal(await contentOf(stage, "docked_db"), "16");
-  await ok(manager.docker("service", "update", "--image", latest, "docked_db"));
-  await ok(docker());
-
-  await move("18");
-  assert.doesNotMatch(await ok(up("--with-registry-auth")), doubt);
-  for (const key of ["db", "named", "cache"])
-    assert.equal(await contentOf(stage, `moved_${key}`), "18");
-  assert.equal(await contentOf(stage, "moved_ours"), "our 18");
 }
 
 async function movedBase(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stage)) {
@@ -265,11 +198,7 @@ async function oldEngine(stage: Stage): Promise<void> {
 
 export const IMAGES: Sequences = {
   P1: { title: "a build that the cluster cannot keep fails the deploy", play: fullDisk },
-  "moved-tag": {
-    title: "a service with data gets no new major version unasked",
-    hosts: {},
-    play: movedTag,
-  },
+  ...KEPT_IMAGES,
   "moved-base": {
     title:
       "a rebuild replaces a task with data only if the image differs and may be taken, also from a limited login",

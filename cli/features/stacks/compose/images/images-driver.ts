@@ -1,8 +1,9 @@
 /** Builds a project's images, and names each service's image so that skepd can pin it. */
 
-import type { StackDeploy } from "../../../../../shared/domain/api/stack.ts";
+import type { PullWish, StackDeploy } from "../../../../../shared/domain/api/stack.ts";
 import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
+import { ownerOfStep } from "../../../../../shared/domain/labels/step-label.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { pinOfUpload, type Upload } from "../../../../../shared/features/access/uploads.ts";
 import { cached } from "../../../../../shared/util/cached.ts";
@@ -12,14 +13,12 @@ import { CliError, EXIT } from "../../../../base/exit.ts";
 import type { CliContext } from "../../../../context/context.ts";
 import { type BuiltImage, buildOn, type Holds } from "../../../../project/build-driver.ts";
 import { IMAGE_LABEL } from "../../../../project/convert/convert.ts";
-import { withImagesOfOwners } from "../../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../../project/convert/scope.ts";
 import { imageOf } from "../../../../project/convert/scope.ts";
 import { loginFor } from "../../../../project/logins-driver.ts";
 import {
-  asksForNewest,
-  followedBy,
   type PullChoice,
+  policyOf,
   sourceOf,
   withPullPolicy,
 } from "../../../../project/pull-policy.ts";
@@ -40,13 +39,12 @@ import {
   shareBuild,
   yieldBuild,
 } from "./builds-driver.ts";
+import { chooseImage, type ImageFacts } from "./choice.ts";
 import { comparerOf } from "./unchanged-builds-driver.ts";
-
-export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
 
 export interface ImageOptions {
   /** When to ask for a name's digest. The default follows each service's `pull_policy`. */
-  readonly resolveImage?: (typeof RESOLVE_CHOICES)[number];
+  readonly resolveImage?: NonNullable<ImageFacts["resolve"]>;
   readonly withRegistryAuth?: boolean;
   /** `--build` or `--no-build`. */
   readonly build?: boolean;
@@ -62,10 +60,8 @@ export interface NamedImages {
   readonly services: readonly ServiceSpec[];
   /** By the service's name. */
   readonly logins: Readonly<Record<string, string>>;
-  /** As in `StackDeploy`. */
-  readonly guardedTags: readonly string[];
-  /** The new services that keep the image which last wrote their data, as after `skep down`. */
-  readonly keepers: readonly string[];
+  /** By the service's name. */
+  readonly wishes: ReadonlyMap<string, PullWish>;
 }
 
 export interface Builds {
@@ -256,75 +252,89 @@ export async function nameImages(
   wanted: readonly ServiceSpec[],
   cluster: ClusterFacts,
   options: ImageOptions,
-  { built, uploads, images, pins }: Builds,
+  builds: Builds,
 ): Promise<NamedImages> {
   const services: ServiceSpec[] = [];
   const logins: Record<string, string> = {};
-  const guardedTags: string[] = [];
-  const keepers: string[] = [];
-  const imageIn = (key: string): string =>
-    taggedImage(imageOf(project, key, project.services?.[key] ?? {}));
+  const wishes = new Map<string, PullWish>();
   for (const spec of wanted) {
     const { Name: name = "" } = spec;
-    const key = name.slice(project.name.length + 1);
-    const service = project.services?.[key] ?? {};
-    const follows = built.includes(key) ? "build" : followedBy(service);
-    const stored = cluster.running.find(({ Name }) => Name === name);
-    const image = spec.Labels?.[IMAGE_LABEL] ?? "";
     const login = options.withRegistryAuth
-      ? await loginFor(image, process.env, context.signal)
+      ? await loginFor(spec.Labels?.[IMAGE_LABEL] ?? "", process.env, context.signal)
       : undefined;
     if (login !== undefined) logins[name] = login;
-    const upload = uploads?.get(key);
-    if (upload !== undefined) {
-      services.push(withImage(spec, pinFor(upload), idOf(stored)));
-      continue;
-    }
-    const seesEngine = cluster.isLimited !== true;
-    const mayBeRebuilt = follows === "name" && seesEngine && service.build !== undefined;
-    const isRebuilt = mayBeRebuilt && (await wasRebuilt(context, image, stored));
-    // A service may name the image that another one builds.
-    const builder = built.includes(key) ? key : built.find((one) => imageIn(one) === imageIn(key));
-    const theirs = uploads?.get(builder ?? "");
-    const shared = theirs ? pinFor(theirs) : pins?.get(builder ?? "");
-    const keeps = follows === "name" && !isRebuilt;
-    const when = options.resolveImage ?? (keeps ? "changed" : "always");
-    const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
-    const isPulled = follows === "registry" && asksForNewest(service);
-    const staysPromoted = stored && isPromoted(stored) && !images?.has(key) && !isPulled;
-    const mayKeep = when !== "always" || staysPromoted;
-    const kept = mayKeep && stored && isSame && !shared ? pinOf(stored) : undefined;
-    // The id changes only with the image, because a changed or lost label replaces the tasks.
-    const before = isSame ? stored : undefined;
-    const mayDiffer = follows === "build" || (service.build !== undefined && !isSame) || isRebuilt;
-    const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
-    const keptId = shared?.image === pinOf(stored ?? {}).image ? idOf(stored) : undefined;
-    const id = takesId
-      ? (keptId ?? images?.get(key)?.Id ?? (await builtId(context, image, before)))
-      : idOf(before);
-    const pin = kept ?? shared ?? { image: taggedImage(image), platforms: [] };
-    services.push(withImage(spec, pin, id));
-    const isAskedFor = builder !== undefined || isRebuilt || asksForNewest(service);
-    const isNewTag = stored === undefined && service.build === undefined && !image.includes("@");
-    if ((isSame || isNewTag) && !isAskedFor) guardedTags.push(name);
-    if (isNewTag && !isAskedFor && when === "changed") keepers.push(name);
+    const named = await nameImage(context, spec, { project, cluster, options, builds });
+    services.push(named.spec);
+    wishes.set(name, named.wish);
   }
-  return { services, logins, guardedTags, keepers };
+  return { services, logins, wishes };
 }
 
-/** A step that has its service's image keeps it too. */
-export function keptImages(
-  project: Project,
-  { services, keepers }: NamedImages,
-  lastImages: Readonly<Record<string, string>>,
-): Pick<StackDeploy, "KeptImages"> {
-  const kept = new Map(Object.entries(lastImages).filter(([name]) => keepers.includes(name)));
-  if (kept.size === 0) return {};
-  const specs = services.map((spec) =>
-    withImage(spec, { image: kept.get(spec.Name ?? "") ?? "", platforms: [] }, undefined),
-  );
-  const entries = withImagesOfOwners(project, specs).map((one) => [one.Name, pinOf(one).image]);
-  return { KeptImages: Object.fromEntries(entries.filter(([, image]) => image !== "")) };
+export interface Naming {
+  readonly project: Project;
+  readonly cluster: ClusterFacts;
+  readonly options: ImageOptions;
+  readonly builds: Builds;
+}
+
+async function nameImage(
+  context: CliContext,
+  spec: ServiceSpec,
+  { project, cluster, options, builds: { built, uploads, images, pins } }: Naming,
+): Promise<{ readonly spec: ServiceSpec; readonly wish: PullWish }> {
+  const key = spec.Name?.slice(project.name.length + 1) ?? "";
+  const service = project.services?.[key] ?? {};
+  const image = spec.Labels?.[IMAGE_LABEL] ?? "";
+  const stored = storedIn(cluster, project, key);
+  const same = stored.Labels?.[IMAGE_LABEL] === image ? stored : undefined;
+  const imageIn = (one: string): string =>
+    taggedImage(imageOf(project, one, project.services?.[one] ?? {}));
+  // A service may name the image that another one builds.
+  const builder = built.includes(key) ? key : built.find((one) => imageIn(one) === imageIn(key));
+  const upload = uploads?.get(builder ?? "");
+  const shared = upload ? pinFor(upload) : pins?.get(builder ?? "");
+  const policy = built.includes(key) ? "build" : policyOf(service);
+  const hasId = service.build !== undefined && !cluster.isLimited && !uploads?.has(key);
+  const isRebuilt = hasId && policy === "missing" && (await wasRebuilt(context, image, stored));
+  const staysPromoted = isPromoted(stored) && !images?.has(key);
+  const choice = chooseImage({
+    build: shared ? "shared" : built.includes(key) || isRebuilt ? "named" : "none",
+    stored: same ? (staysPromoted ? "promoted" : "same name") : "other",
+    policy,
+    resolve: options.resolveImage,
+  });
+  const pin = choice.image === "stored" ? pinOf(stored) : shared;
+  // The id changes only with the image, because a changed or lost label replaces the tasks.
+  const keepsImage = pin?.image.includes("@") && pin.image === pinOf(stored).image;
+  const mayDiffer = hasId && (policy === "build" || isRebuilt || same === undefined);
+  const keptId = keepsImage || uploads?.has(key) ? idOf(stored) : undefined;
+  const takesId = mayDiffer && !(keepsImage && choice.image === "stored");
+  const id = takesId
+    ? (keptId ?? images?.get(key)?.Id ?? (await builtId(context, image, same)))
+    : (keptId ?? idOf(same));
+  const named = withImage(spec, pin ?? { image: taggedImage(image), platforms: [] }, id);
+  return { spec: named, wish: choice.wish };
+}
+
+/** Services with one image name change it together, and a step has the wish of its service. */
+export function pullFields({
+  services,
+  wishes,
+}: NamedImages): Pick<StackDeploy, "GuardedTags" | "PullPolicies"> {
+  const nameIn = (spec: ServiceSpec): string => taggedImage(spec.Labels?.[IMAGE_LABEL] ?? "");
+  const guarded = services.flatMap((spec) => {
+    const group = services.filter((one) => nameIn(one) === nameIn(spec));
+    const owner = group.find(({ Name }) => Name === ownerOfStep(spec)) ?? spec;
+    const wish = wishes.get(owner.Name ?? "") ?? "newest";
+    const isAsked = group.some(({ Name = "" }) => wishes.get(Name) === "newest");
+    if (wish === "newest" || (wish === "unasked" && isAsked)) return [];
+    return { name: spec.Name ?? "", wish };
+  });
+  const policies = guarded.flatMap(({ name, wish }) => (wish === "unasked" ? [] : [[name, wish]]));
+  return {
+    GuardedTags: guarded.map(({ name }) => name),
+    PullPolicies: Object.fromEntries(policies),
+  };
 }
 
 /** Another deploy may upload the same name meanwhile, so the digest says which build is meant. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { stepName } from "../../../../../shared/domain/labels/step-label.ts";
-import { keptImages, makersFirst, nameImages, yieldNames } from "./images-driver.ts";
+import { STEP_LABEL, stepName } from "../../../../../shared/domain/labels/step-label.ts";
+import { makersFirst, nameImages, pullFields, yieldNames } from "./images-driver.ts";
 
 const [NAME, PINNED] = ["shop:1", "shop:1@sha256:a"];
 const BUILD = { context: "." };
@@ -75,31 +75,36 @@ test.for([
     { Image: `${NAME}@sha256:b`, Labels: {} },
     { Image: options.resolveImage ? "db:1@sha256:a" : "db:1", Labels: {} },
   ]);
-  expect(named.guardedTags).toEqual(["app_db"]);
+  expect(pullFields(named).GuardedTags).toEqual(["app_db"]);
 });
 
 test.each([
-  ["is guarded by default", {}, {}, true, false],
-  ["keeps its last image with pull_policy: missing", { pull_policy: "missing" }, {}, true, true],
-  ["keeps it with --resolve-image changed", {}, { resolveImage: "changed" }, true, true],
-  ["takes the newest with pull_policy: always", { pull_policy: "always" }, {}, false, false],
-  ["takes the digest that it names", { image: PINNED, pull_policy: "never" }, {}, false, false],
-])("a removed service that returns %s", async (_, service, options, isGuarded, keeps) => {
-  const web = { image: NAME, ...service };
-  const project = { name: "app", services: { web } };
-  const specs = [specOf(web.image, undefined, web.image)];
-  const named = await nameImages({}, { project }, specs, { running: [] }, options, { built: [] });
-  const last = { app_web: PINNED };
-  expect(named.guardedTags).toEqual(isGuarded ? ["app_web"] : []);
-  expect(keptImages(project, named, last)).toEqual(keeps ? { KeptImages: last } : {});
-});
-
-test("a step keeps the last image of its service", () => {
-  const project = { name: "app", services: { web: { image: NAME, pre_start: [{}] } } };
-  const step = `app_${stepName("web", 1)}`;
-  const named = { services: [specOf(NAME), { ...specOf(NAME), Name: step }], keepers: ["app_web"] };
-  expect(keptImages(project, named, { app_web: PINNED })).toEqual({
-    KeptImages: { app_web: PINNED, [step]: PINNED },
+  ["all keep their data's image", {}, ["web", "dump", "step"], {}],
+  ["one asks for the newest for all", { dump: "always" }, [], {}],
+  [
+    "a step has its service's policy",
+    { web: "never", dump: "always" },
+    ["web", "step"],
+    { web: "never", step: "never" },
+  ],
+])("of new services with one image name, %s", async (_, given, guarded, policies) => {
+  const step = stepName("web", 1);
+  const keys = { web: "web", dump: "dump", step };
+  const services = {
+    web: { image: NAME, pull_policy: given.web },
+    dump: { image: NAME, pull_policy: given.dump },
+    [step]: { image: NAME, pull_policy: "missing" },
+  };
+  const specs = Object.keys(services).map((key) => ({ ...specOf(NAME), Name: `app_${key}` }));
+  specs[2].Labels[STEP_LABEL] = "app_web";
+  specs[2].TaskTemplate.ContainerSpec.Labels[STEP_LABEL] = "app_web";
+  const project = { name: "app", services };
+  const named = await nameImages({}, { project }, specs, { running: [] }, {}, { built: [] });
+  expect(pullFields(named)).toEqual({
+    GuardedTags: guarded.map((one) => `app_${keys[one]}`),
+    PullPolicies: Object.fromEntries(
+      Object.entries(policies).map(([one, policy]) => [`app_${keys[one]}`, policy]),
+    ),
   });
 });
 

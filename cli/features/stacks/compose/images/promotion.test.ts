@@ -26,15 +26,14 @@ test("each service, each user of a built image and each step gets the tested dig
   const names = ["web", "web-pre-start-1", "worker", "db"].map((key) => `shop_${key}`);
   const named = {
     services: names.map((name) => spec(name, "x")),
-    guardedTags: names,
-    keepers: names,
+    wishes: new Map(names.map((name) => [name, "unasked"])),
   };
   const promoted = withPromotedImages(project, named, FROM);
   const specs = withImagesOfOwners(project, promoted.services);
   expect(promotionRemarks(project, FROM)).toEqual([]);
   expect(specs.map((one) => one.TaskTemplate.ContainerSpec.Image)).toEqual([WEB, WEB, WEB, DB]);
   expect(specs.map(isPromoted)).toEqual([true, true, true, false]);
-  expect(promoted).toMatchObject({ guardedTags: ["shop_db"], keepers: [] });
+  expect(promoted.wishes.get("shop_db")).toBe("newest");
   // A third stack can take it from here.
   const next = { Stack: "shop", Version: 1, Services: specs };
   expect(promotionRemarks({ name: "eu", services: { web } }, next)).toEqual([]);

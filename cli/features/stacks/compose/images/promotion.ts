@@ -80,13 +80,9 @@ export function withPromotedImages(
     const pinned = withImage(plain, pinOf(source), idOf(source));
     return build ? asPromoted(pinned, source) : pinned;
   });
-  return {
-    ...named,
-    services,
-    // A tag like postgres:latest may have moved to another major version for the other stack too.
-    guardedTags: named.guardedTags.filter((name) => matches.get(name)?.build === undefined),
-    keepers: named.keepers.filter((name) => matches.get(name)?.source === undefined),
-  };
+  const promoted = [...matches].filter(([, { source }]) => source !== undefined);
+  const asked = promoted.map(([name]) => [name, "newest"] as const);
+  return { ...named, services, wishes: new Map([...named.wishes, ...asked]) };
 }
 
 /** Names the version, so that a log shows what was promoted. */

@@ -16,30 +16,21 @@ import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { type CliContext, warn } from "../../../../context/context.ts";
 import type { BuiltImage, EngineImage } from "../../../../project/build-driver.ts";
 import { digestOfSources, readDockerfile } from "../../../../project/build-sources-driver.ts";
-import type { ClusterFacts } from "../../../../project/convert/scope.ts";
 import { imagesReadBy } from "../../../../project/dockerfile.ts";
 import { rebuildPolicyOf } from "../../../../project/pull-policy.ts";
-import type { Project, Service } from "../../../../project/read/model.ts";
+import type { Service } from "../../../../project/read/model.ts";
 import { findOwnEngine, orNothing } from "../../../access/images/own-engine.ts";
 import { inspectImage } from "../../../access/images/upload-driver.ts";
 import { digestOf, UNKNOWN, withArguments, withRecord } from "./build-record.ts";
 import {
-  type Builds,
   buildableImages,
-  type ImageOptions,
   idOf,
   type NamedImages,
+  type Naming,
   pinOf,
   withImage,
   yieldNames,
 } from "./images-driver.ts";
-
-export interface Rebuilds {
-  readonly project: Project;
-  readonly cluster: ClusterFacts;
-  readonly options: ImageOptions;
-  readonly builds: Builds;
-}
 
 interface BuildFacts {
   readonly sources: string | undefined;
@@ -54,7 +45,7 @@ interface Rebuild {
 export async function settleRebuilds(
   context: CliContext,
   named: NamedImages,
-  rebuilds: Rebuilds,
+  rebuilds: Naming,
 ): Promise<NamedImages> {
   const { project, cluster, builds } = rebuilds;
   const storedOf = ({ Name }: ServiceSpec): ServiceSpec =>
@@ -97,7 +88,7 @@ async function judge(
   context: CliContext,
   spec: ServiceSpec,
   stored: ServiceSpec,
-  rebuilds: Rebuilds,
+  rebuilds: Naming,
 ): Promise<Rebuild> {
   const { project, options, builds } = rebuilds;
   const record = stored.Labels?.[BUILD_RECORD_LABEL];
@@ -125,7 +116,7 @@ async function judge(
 async function readsThroughImage(
   context: CliContext,
   { build = {} }: Service,
-  { project, cluster }: Rebuilds,
+  { project, cluster }: Naming,
 ): Promise<boolean> {
   const bases = imagesReadBy((await readDockerfile(build)) ?? "", build.args).map(taggedImage);
   const own = buildableImages(project);

@@ -35,7 +35,7 @@ async function deploy(
   ];
   const builds = { built: ["db"], ...(isBuilt && { images }) };
   const rebuilds = { project, cluster: { running }, options, builds };
-  return { ...(await settleRebuilds(context, { services, guardedTags: [] }, rebuilds)), yielded };
+  return { ...(await settleRebuilds(context, { services }, rebuilds)), yielded };
 }
 
 test.each([
@@ -45,7 +45,6 @@ test.each([
   const { services } = await deploy([], OLD);
   expect(await deploy(services, NEW, change)).toEqual({
     services,
-    guardedTags: [],
     yielded: ["sha256:a"],
   });
 });
@@ -61,8 +60,8 @@ test.each([
   ["an edited Dockerfile", { ...MOVED, from: "pg:17", pull: "missing" }],
   ["no data", { ...MOVED, Mounts: [], pull: "missing" }],
 ])("with %s, the new build is sent without a guard", async (_what, change) => {
-  const { services, guardedTags } = await deploy((await deploy([], OLD)).services, NEW, change);
-  expect([services.map(imageOf), guardedTags]).toEqual([[NEW, NEW], []]);
+  const { services } = await deploy((await deploy([], OLD)).services, NEW, change);
+  expect(services.map(imageOf)).toEqual([NEW, NEW]);
 });
 
 test("an image that another command has set is not kept", async () => {
@@ -90,5 +89,5 @@ test.each([
 ])("a change that arrives through FROM %j is deployed", async (from) => {
   const { services } = await deploy([], OLD, { from });
   const next = await deploy(services, NEW, { ...MOVED, from, pull: "missing" });
-  expect([next.services.map(imageOf), next.guardedTags]).toEqual([[NEW, NEW], []]);
+  expect(next.services.map(imageOf)).toEqual([NEW, NEW]);
 });

@@ -1,0 +1,87 @@
+/** Finds the image that has written the data of a service that a client is about to write. */
+
+import { databaseOfImage } from "../../shared/domain/images/databases.ts";
+import { nameOfImage } from "../../shared/domain/images/image-name.ts";
+import type { ImageOfData } from "../../shared/domain/images/kept-image.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
+import type { MountRecord, Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { isUnnamed, mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { sharesData, writtenBy } from "../../shared/domain/volumes/storage.ts";
+import type { ServiceId } from "../../shared/util/ids.ts";
+import { mountersOfNames } from "../store/mounters.ts";
+import { ownerByLabel } from "../store/owners.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { NO_LISTS } from "./mounts/lists.ts";
+import { exists, hasOwnData, usedHomeOf } from "./mounts/records.ts";
+import { pinnedImageOf } from "./ran-images.ts";
+
+/**
+ * Only an image of the spec's name counts. The first of these decides: the service itself, another
+ * writer of its volumes, a removed one, and another service with data in its stack.
+ */
+export function imageOfData(tx: ReadTx, spec: ServiceSpec): ImageOfData | undefined {
+  const { Name: name = "", Labels } = spec;
+  const [stack, owner] = [Labels?.[STACK_LABEL], ownerByLabel(tx, spec)];
+  const hasName = (image: string): boolean => nameOfImage(image) === nameOfImage(imageOf(spec));
+  const named = tx.by("service", "name", ownerOfStep(spec) ?? name);
+  const ofService = (service: Service): string | undefined =>
+    service.owner === owner && hasName(imageOf(service.spec)) && hasData(service)
+      ? pinnedImageOf(service)
+      : undefined;
+  const ofRemoved = (records: readonly MountRecord[]): string | undefined =>
+    records
+      .filter((one) => one.state === "kept" && (one.owner ?? owner) === owner)
+      .filter(({ image }) => image.includes("@") && hasName(image))
+      .filter(({ service }) => tx.by("service", "name", service).length === 0)
+      .sort((a, b) => b.sinceMs - a.sinceMs)
+      .find((record) => exists(tx, NO_LISTS, record))?.image;
+  const written = writtenBy({ id: "" as ServiceId, spec });
+  // The spec lacks the lasting mounts that a new service inherits.
+  const records = [
+    ...tx.by("mountRecord", "service", name).filter(({ origin }) => origin !== undefined),
+    ...written.flatMap((storage) =>
+      tx.by("mountRecord", "storage", storage.name).filter((one) => sharesData(one, storage)),
+    ),
+  ];
+  const ofStack = (): readonly MountRecord[] =>
+    named.length > 0 || !stack
+      ? []
+      : [...tx.all("mountRecord")].filter((one) => one.stack === stack);
+  const isInStack = (service: Service): boolean => service.spec.Labels?.[STACK_LABEL] === stack;
+  const ofAny = (services: readonly Service[]): string | undefined =>
+    services.map(ofService).find((image) => image !== undefined);
+  const names = written.map((storage) => storage.name);
+  const homes = written.flatMap((storage) => usedHomeOf(tx, storage)?.image ?? []);
+  const pinned =
+    ofAny([...named, ...mountersOfNames(tx, names)]) ??
+    homes.find(hasName) ??
+    ofRemoved(records) ??
+    ofAny(stack ? [...tx.all("service")].filter(isInStack) : []) ??
+    ofRemoved(ofStack());
+  if (pinned === undefined) return undefined;
+  // Another spelling of the same image would replace the tasks.
+  const [self] = tx.by("service", "name", name);
+  const same = self && pinnedImageOf(self) === pinned ? self.spec : undefined;
+  const platforms = same?.TaskTemplate?.Placement?.Platforms ?? [];
+  return { image: same ? imageOf(same) : pinned, platforms, pinned };
+}
+
+function hasData(service: Service): boolean {
+  const writes = writtenBy(service).length > 0 || mountsOf(service.spec).some(isUnnamed);
+  return writes && hasOwnData(service);
+}
+
+/** Leaves a removed service's image with its volumes, because only a stack's mounts leave records. */
+export function noteImageAtHomes(tx: WriteTx, service: Service): void {
+  const image = pinnedImageOf(service);
+  if (tx.level < 8 || image === undefined || !hasOwnData(service)) return;
+  for (const { name } of writtenBy(service)) {
+    const home = tx.get("volumeHome", name);
+    // A database's image outranks that of a program which only copies its files.
+    const yields = home?.image && databaseOfImage(home.image) && !databaseOfImage(image);
+    if (home?.used && !yields) tx.update("volumeHome", { ...home, image });
+  }
+}
