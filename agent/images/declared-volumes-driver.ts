@@ -15,9 +15,12 @@ import { ImagePuller } from "../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
 import { HOST_DISK } from "../volumes/folder-driver.ts";
 import { Records } from "../volumes/records-driver.ts";
+import { findCopiedFiles, type ReadImage } from "./copied-files-driver.ts";
 import { type Files, hasOnly, readFilesAt } from "./volume-files-driver.ts";
 
 const PULL_TIMEOUT_MS = 15 * 60_000;
+/** The leader asks again at once if a search has outlasted its question. */
+const ANSWER_LIFE_MS = 20_000;
 
 /** Asks the engine to pull an image that it lacks. */
 export interface Pull {
@@ -34,6 +37,7 @@ type NodeImages = ClusterImageSource & { readonly store: ContentStore; readonly 
 
 export class DeclaredVolumes {
   readonly #images: NodeImages;
+  readonly #searches = new Map<string, Promise<boolean>>();
   #engine: { readonly client: EngineClient; readonly puller: ImagePuller } | undefined;
 
   constructor(images: NodeImages) {
@@ -64,13 +68,44 @@ export class DeclaredVolumes {
     path: string,
     pull: Pull,
     caller: AbortSignal,
+    isWanted?: (size: number) => boolean,
   ): Promise<Files | undefined> {
     const signal = AbortSignal.timeout(PULL_TIMEOUT_MS);
     const isHere = (await this.#inEngine(image, signal)) !== undefined;
     const name = isHere ? image : await this.#pull(image, pull, signal);
     // Each question that a long pull has outlasted would create a container now.
     if (name === undefined || this.#engine === undefined || caller.aborted) return undefined;
-    return readFilesAt(this.#engine.client, name, path, signal);
+    return readFilesAt(this.#engine.client, name, path, signal, isWanted);
+  }
+
+  /**
+   * Says whether the volume has copies of an image's files that the next image replaces. If it has
+   * nothing but copies, the next look says so. The search outlasts the caller.
+   */
+  hasOutdatedCopies(volume: string, earlier: string, next: string, pull: Pull): Promise<boolean> {
+    const key = JSON.stringify([volume, earlier, next]);
+    const signal = AbortSignal.timeout(PULL_TIMEOUT_MS);
+    const reader =
+      (image: string, login: Pull): ReadImage =>
+      (isWanted) =>
+        this.filesAt(image, "", login, signal, isWanted);
+    const search = async (): Promise<boolean> => {
+      const folder = await this.#folderOf(volume, signal);
+      if (folder === undefined) return false;
+      // The login is for the next image's registry alone.
+      const before = reader(earlier, { credentials: "" });
+      const copied = await findCopiedFiles(folder, before, reader(next, pull), signal);
+      if (copied.isOutdated) await this.recognize(volume, copied.files, signal);
+      return copied.isOutdated;
+    };
+    const forget = () => setTimeout(() => this.#searches.delete(key), ANSWER_LIFE_MS).unref();
+    return this.#searches.getOrInsertComputed(key, () => search().finally(forget));
+  }
+
+  async #folderOf(volume: string, signal: AbortSignal): Promise<string | undefined> {
+    const path = `/volumes/${encodeURIComponent(volume)}`;
+    const found = await this.#engine?.client.call<{ Mountpoint: string }>("GET", path, {}, signal);
+    return found && hostRoot() + found.Mountpoint;
   }
 
   /**
@@ -79,10 +114,8 @@ export class DeclaredVolumes {
    */
   async recognize(volume: string, files: Files, signal: AbortSignal): Promise<boolean> {
     const untilMs = Date.now();
-    const path = `/volumes/${encodeURIComponent(volume)}`;
-    const found = await this.#engine?.client.call<{ Mountpoint: string }>("GET", path, {}, signal);
-    if (!found) return false;
-    const folder = hostRoot() + found.Mountpoint;
+    const folder = await this.#folderOf(volume, signal);
+    if (folder === undefined) return false;
     const fromMs = await HOST_DISK.createdMsOf(folder);
     if (fromMs === undefined || !(await hasOnly(folder, files, signal))) return false;
     const records = new Records(this.#images.dataRoot, HOST_DISK);

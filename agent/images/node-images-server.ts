@@ -22,7 +22,7 @@ type Answer = (
 ) => Promise<unknown>;
 
 const VOLUMES_QUESTION = object({ pull: object({ credentials: string }) });
-const FILES_QUESTION = object({ path: string, credentials: string, volume: string });
+const FILES_QUESTION = object({ path: string, credentials: string, volume: string, next: string });
 
 /** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
@@ -43,10 +43,13 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     "POST /volume-files",
     async (images, query, request, signal) => {
       const { document } = await readDocument(request);
-      const { path = "/", credentials = "", volume } = conform(document, FILES_QUESTION, "");
+      const { path = "/", credentials = "", volume, next } = conform(document, FILES_QUESTION, "");
+      if (volume !== undefined && !isVolumeName(volume))
+        refuse("volume", `${show(volume)}: expected a volume's name`);
+      if (volume !== undefined && next !== undefined)
+        return images.declared.hasOutdatedCopies(volume, nameOf(query), next, { credentials });
       const files = await images.declared.filesAt(nameOf(query), path, { credentials }, signal);
       if (files === undefined || volume === undefined) return files && digestOf(files);
-      if (!isVolumeName(volume)) refuse("volume", `${show(volume)}: expected a volume's name`);
       return images.declared.recognize(volume, files, signal);
     },
   ],

@@ -23,12 +23,14 @@ export async function readFilesAt(
   Image: string,
   path: string,
   signal: AbortSignal,
+  isWanted?: (size: number) => boolean,
 ): Promise<Files> {
   const body = { Image, Entrypoint: ["/none"], HostConfig: { NetworkMode: "none" } };
   const { Id } = await client.call<{ Id: string }>("POST", "/containers/create", { body }, signal);
   try {
     const request = { query: { path: `${path}/.` } };
-    return await filesIn(await client.stream("GET", `/containers/${Id}/archive`, request, signal));
+    const archive = await client.stream("GET", `/containers/${Id}/archive`, request, signal);
+    return await filesIn(archive, isWanted);
   } catch (error) {
     if (error instanceof EngineError && error.status === 404) return new Map();
     throw error;
@@ -54,30 +56,36 @@ export async function hasOnly(folder: string, files: Files, signal: AbortSignal)
     const expected = files.get(relative(folder, path));
     if (expected === undefined) return false;
     if (entry.isSymbolicLink() && expected === linkTo(await readlink(path))) continue;
-    if (!entry.isFile()) return false;
-    const hash = createHash("sha256");
-    for await (const chunk of createReadStream(path, { signal })) hash.update(chunk);
-    if (hash.digest("hex") !== expected) return false;
+    if (!entry.isFile() || (await digestOfFile(path, signal)) !== expected) return false;
   }
   return true;
+}
+
+export async function digestOfFile(path: string, signal: AbortSignal): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const chunk of createReadStream(path, { signal })) hash.update(chunk);
+  return hash.digest("hex");
 }
 
 function linkTo(target: string): string {
   return `-> ${target}`;
 }
 
-export async function filesIn(archive: Archive): Promise<Files> {
+export async function filesIn(
+  archive: Archive,
+  isWanted: (size: number) => boolean = () => true,
+): Promise<Files> {
   const files = new Map<string, string>();
   const plain = (name: string): string => relative("/", join("/", name));
   let long: Partial<Header> = {};
-  for await (const entry of entriesOf(archive)) {
+  for await (const entry of entriesOf(archive, isWanted)) {
     if (isExtension(entry)) {
       long = { ...long, ...longNamesIn(entry) };
       continue;
     }
     const { type, name, link, content } = { ...entry, ...long };
     long = {};
-    if (type === TYPES.folder || PLACEHOLDERS.includes(basename(name))) continue;
+    if (content === "" || type === TYPES.folder || PLACEHOLDERS.includes(basename(name))) continue;
     const linked = type === TYPES.hardLink ? files.get(plain(link)) : undefined;
     files.set(plain(name), type === TYPES.link ? linkTo(link) : (linked ?? content));
   }
@@ -91,12 +99,12 @@ interface Header {
 }
 
 interface Entry extends Header {
-  /** The text of an extension, and the digest of anything else. */
+  /** The text of an extension, and the digest of anything else that is wanted. */
   readonly content: string;
 }
 
 function isExtension({ type }: Header): boolean {
-  return [TYPES.pax, TYPES.longName, TYPES.longLink].includes(type);
+  return type === TYPES.pax || type === TYPES.longName || type === TYPES.longLink;
 }
 
 function longNamesIn({ type, content }: Entry): Partial<Header> {
@@ -108,22 +116,27 @@ function longNamesIn({ type, content }: Entry): Partial<Header> {
   return { ...(name && { name }), ...(link && { link }) };
 }
 
-async function* entriesOf(archive: Archive): AsyncGenerator<Entry> {
+async function* entriesOf(
+  archive: Archive,
+  isWanted: (size: number) => boolean,
+): AsyncGenerator<Entry> {
   let rest: Buffer = Buffer.alloc(0);
-  let open: (Header & { left: number; text: string; hash: Hash }) | undefined;
+  let open: (Header & { left: number; text: string; hash: Hash | undefined }) | undefined;
   for await (const chunk of archive) {
     for (rest = Buffer.concat([rest, chunk]); rest.length >= BLOCK; rest = rest.subarray(BLOCK)) {
       if (open === undefined) {
         if (rest[0] === 0) continue;
-        open = { ...parseHeader(rest), text: "", hash: createHash("sha256") };
+        const header = parseHeader(rest);
+        const isHashed = !isExtension(header) && isWanted(header.left);
+        open = { ...header, text: "", hash: isHashed ? createHash("sha256") : undefined };
       } else {
         const part = rest.subarray(0, Math.min(BLOCK, open.left));
         open.left -= part.length;
-        if (!isExtension(open)) open.hash.update(part);
-        else if (open.text.length < MAX_EXTENSION_LENGTH) open.text += part.toString();
+        open.hash?.update(part);
+        if (isExtension(open) && open.text.length < MAX_EXTENSION_LENGTH) open.text += part;
       }
       if (open.left > 0) continue;
-      yield { ...open, content: isExtension(open) ? open.text : open.hash.digest("hex") };
+      yield { ...open, content: open.hash?.digest("hex") ?? open.text };
       open = undefined;
     }
   }

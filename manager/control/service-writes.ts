@@ -16,7 +16,7 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
-import { COMPARISONS } from "../image-volumes/hidden-files.ts";
+import { noteComparisons } from "../image-volumes/hidden-files.ts";
 import { readImageVolumes, withLatestVolumes } from "../image-volumes/questions-driver.ts";
 import { inheritanceWarnings, withInheritedVolumes } from "../image-volumes/removal.ts";
 import type { Comparison } from "../image-volumes/renewal.ts";
@@ -162,7 +162,7 @@ function settleData(
   const { review, views } = context;
   const after = find(tx, "service", id);
   const read = review.intent === "rollback" ? [] : readImageVolumes(tx, before, after, views);
-  review.note(COMPARISONS, comparisons);
+  noteComparisons(tx, comparisons, context);
   if (typeof read !== "string") return settleMountsOf(tx, id, before, context, read);
   // The route sends the request again, which would be in vain if a rule blocks it anyway.
   const hold = (): never => refuse("", read, "FAILED_PRECONDITION", { kind: "pull-under-way" });

@@ -23,14 +23,21 @@ export interface Containers {
   filesOf(place: PlaceInImage, nodeId: NodeId, signal: AbortSignal): Promise<ImageFiles>;
   /** True if the volume has only the image's files, as its node's looks say from now on. Never rejects. */
   recognize(place: PlaceInImage, nodeId: NodeId, signal: AbortSignal): Promise<boolean>;
+  /** True if the volume has copies of the image's files, from any path, that `next` replaces. Never rejects. */
+  hasOutdatedCopies(
+    place: PlaceInImage,
+    nodeId: NodeId,
+    signal: AbortSignal,
+  ): Promise<boolean | "late">;
 }
 
 export interface PlaceInImage {
   readonly image: string;
   readonly path: string;
   readonly login: Uint8Array | undefined;
-  /** For `recognize`. */
+  /** For `recognize` and `hasOutdatedCopies`. */
   readonly volume?: string;
+  readonly next?: string;
 }
 
 /** `late`: the node has not answered in time. `unknown`: it can't get the image, or can't tell. */
@@ -48,8 +55,8 @@ const ANSWER_TIMEOUT_MS = 5_000;
 export const PULL_TIMEOUT_MS = 8_000;
 const LIMIT = { maxBytes: 4 << 20, tooLong: (): Error => new Error("its answer is too long") };
 
-function filesRequest({ image: name, path, login, volume }: PlaceInImage): ApiRequest {
-  const document = { path, volume, credentials: Buffer.from(login ?? []).toString("base64") };
+function filesRequest({ image: name, login, ...place }: PlaceInImage): ApiRequest {
+  const document = { ...place, credentials: Buffer.from(login ?? []).toString("base64") };
   return { method: "POST", path: "/volume-files", query: { name }, document };
 }
 
@@ -93,6 +100,11 @@ export function containersOver(streams: {
     async recognize(place, nodeId, signal) {
       const inTime = withTimeout(signal, ANSWER_TIMEOUT_MS);
       return (await ask({ nodeId }, filesRequest(place), inTime).catch(() => false)) === true;
+    },
+    async hasOutdatedCopies(place, nodeId, signal) {
+      const inTime = withTimeout(signal, PULL_TIMEOUT_MS);
+      const answer = await ask({ nodeId }, filesRequest(place), inTime).catch(() => undefined);
+      return answer === undefined && inTime.aborted ? "late" : answer === true;
     },
     async filesOf(place, nodeId, signal) {
       const inTime = withTimeout(signal, PULL_TIMEOUT_MS);

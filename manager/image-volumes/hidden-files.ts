@@ -4,12 +4,40 @@ import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { IMAGE_VOLUMES_LABEL } from "../../shared/domain/volumes/image-volumes.ts";
 import type { Harm } from "../../shared/node/judge.ts";
+import { refuse } from "../../shared/util/document.ts";
 import type { ChangeRule, ClientChange, Fact } from "../judge/change.ts";
+import type { Review } from "../judge/review.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 import type { ImageFiles } from "./containers-driver.ts";
-import { imageFilesAt, recognizeFiles } from "./questions-driver.ts";
+import { hasOutdatedCopies, imageFilesAt, recognizeFiles } from "./questions-driver.ts";
 import type { Comparison } from "./renewal.ts";
 
-export const COMPARISONS: Fact<readonly Comparison[]> = { name: "comparisons of images" };
+const COMPARISONS: Fact<readonly Comparison[]> = { name: "comparisons of images" };
+
+/** Holds the write back while a node still searches its volume. The route sends it again. */
+export function noteComparisons(
+  tx: ReadTx,
+  comparisons: readonly Comparison[],
+  { review, views }: { readonly review: Review; readonly views: ViewReader },
+): void {
+  review.note(COMPARISONS, comparisons);
+  const late = comparisons.find((one) => {
+    const earlier = {
+      image: one.earlierImage,
+      path: one.path,
+      login: one.change.stored?.registryAuth,
+    };
+    // An engine that hangs is not awaited.
+    return (
+      hasOutdatedCopies(tx, views, one) === "late" &&
+      imageFilesAt(views, earlier, one.nodeId) !== "late"
+    );
+  });
+  if (late === undefined || review.accepts(HIDDEN_FILES.id)) return;
+  const text = `nothing was changed: a node is still comparing the volume ${late.volume} with the new image. Try again`;
+  review.afterRules(() => refuse("", text, "FAILED_PRECONDITION", { kind: "pull-under-way" }));
+}
 
 export const HIDDEN_FILES: ChangeRule = {
   id: "hidden-files",
@@ -46,7 +74,8 @@ function hiddenIn({ after: tx, views }: ClientChange, comparison: Comparison): r
   const { id = nodeId } = nodes.find((node) => !isUnreachable(node)) ?? {};
   const next = { image: imageOf(change.spec), path, login: change.login };
   const earlier = { image: earlierImage, path, login: change.stored?.registryAuth };
-  const hides = decideHiding(imageFilesAt(views, next, id), imageFilesAt(views, earlier, id));
+  const atPath = decideHiding(imageFilesAt(views, next, id), imageFilesAt(views, earlier, id));
+  const hides = hasOutdatedCopies(tx, views, comparison) === true ? "yes" : atPath;
   if (hides === "no") return [];
   recognizeFiles(views, { ...earlier, volume }, nodeId);
   const { Name: name = "" } = change.spec;

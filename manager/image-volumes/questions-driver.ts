@@ -24,6 +24,7 @@ import { lookInto } from "../volumes/mounts/looks.ts";
 import { hasOwnData, impliedRecords, usedHomeOf } from "../volumes/mounts/records.ts";
 import { adoptInPlace, specOfTask } from "./adopt.ts";
 import { CONTAINERS, type ImageFiles, type PlaceInImage } from "./containers-driver.ts";
+import type { Comparison } from "./renewal.ts";
 import { homelessAmong, keepsVolumesOf } from "./written.ts";
 
 const MAX_NODES_ASKED = 20;
@@ -147,8 +148,30 @@ export function recognizeFiles(
   nodeId: NodeId,
 ): void {
   const ask = async (signal: AbortSignal): Promise<void> => {
-    if (!(await views.read(CONTAINERS)?.recognize(place, nodeId, signal))) return;
-    views.read(INQUIRY)?.forget(({ kind, key }) => kind === "look" && key.includes(place.volume));
+    if (await views.read(CONTAINERS)?.recognize(place, nodeId, signal))
+      forgetLooks(views, place.volume);
   };
   answerTo(views, { kind: "recognition", key: place.volume, ask, silence: undefined });
+}
+
+/** If the node finds nothing but such copies in the volume, the write's next run renews it. */
+export function hasOutdatedCopies(
+  tx: ReadTx,
+  views: ViewReader,
+  { change, path, volume, nodeId, earlierImage }: Comparison,
+): boolean | "late" {
+  const [containers, node] = [views.read(CONTAINERS), tx.get("node", nodeId)];
+  if (!containers || !node || isUnreachable(node)) return false;
+  const next = imageOf(change.spec);
+  const place = { image: earlierImage, next, path, volume, login: change.login };
+  const ask = async (signal: AbortSignal): Promise<boolean | "late"> => {
+    const answer = await containers.hasOutdatedCopies(place, nodeId, signal);
+    if (answer === true) forgetLooks(views, volume);
+    return answer;
+  };
+  return answerTo(views, { kind: "copied files", key: `${volume} ${next}`, ask, silence: "late" });
+}
+
+function forgetLooks(views: ViewReader, volume: string): void {
+  views.read(INQUIRY)?.forget(({ kind, key }) => kind === "look" && key.includes(volume));
 }

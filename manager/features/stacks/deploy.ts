@@ -22,7 +22,7 @@ import { parseFile } from "../../control/file-writes.ts";
 import { warnOfLostCount, withFileCount, withKeptCount } from "../../control/kept-count.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
-import { COMPARISONS } from "../../image-volumes/hidden-files.ts";
+import { noteComparisons } from "../../image-volumes/hidden-files.ts";
 import { inheritanceWarnings } from "../../image-volumes/removal.ts";
 import { renewVolumes } from "../../image-volumes/renewal.ts";
 import { SEEN_VOLUMES } from "../../image-volumes/unkept-database.ts";
@@ -127,7 +127,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     wanted.flatMap(({ stored }) => stored ?? []),
   );
   // A check comes before the build, when the new images may not exist.
-  if (!deploy.isCheck && outcome.refusals.length === 0) review.note(COMPARISONS, comparisons);
+  if (!deploy.isCheck && outcome.refusals.length === 0) noteComparisons(tx, comparisons, write);
   review.note(SEEN_VOLUMES, deploy.seen);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);

@@ -16,7 +16,7 @@ import {
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import { toSharedHomeLabel } from "../../../shared/domain/volumes/shared-home.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
-import { asking } from "../../api/ask-leader.ts";
+import { asking, writeAfterPull } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import {
@@ -46,7 +46,9 @@ export function actingOnStack(action: string): Handler<JsonAnswer<StackResult> |
   return async (request, ports) => {
     const subject = idOf(request);
     const asked = { action, subject, argumentsJson: request.body };
-    const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
+    const { answerJson } = await writeAfterPull(() =>
+      ports.control.actOnCluster(asked, request.signal),
+    );
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck)
       return json<StackResult>(audited(ports, asked, result));

@@ -22,6 +22,7 @@ export async function worldForTest(features = FEATURES) {
     pathsOf: async () => [],
     filesOf: async ({ image }) => ({ digest: image }),
     recognize: async () => false,
+    hasOutdatedCopies: async () => false,
   };
   const views = new Map([
     [CONTAINERS, nodes],

@@ -15,8 +15,13 @@ const ON_WORKER = ["--constraint", "node.role==worker"];
 const SAVES = ["sh", "-c", "trap 'echo saved >>/public/dump; exit' TERM; sleep 1d & wait"];
 
 /** Gives the hosts an image with `VOLUME /public`, in which it has a page unless that is empty. */
-async function makeSite(hosts: readonly Host[], image: string, page: string): Promise<void> {
-  const script = `mkdir /public; [ -z "${page}" ] || echo ${page} >/public/index`;
+async function makeSite(
+  hosts: readonly Host[],
+  image: string,
+  page: string,
+  more = "",
+): Promise<void> {
+  const script = `mkdir /public; [ -z "${page}" ] || echo ${page} >/public/index; ${more}`;
   await Promise.all(
     hosts.map(async (host) => {
       const id = await host.engine("run", "-d", BUSYBOX_IMAGE, "sh", "-c", script);
@@ -162,6 +167,40 @@ export const WRITTEN_VOLUMES: Sequences = {
       assert.equal(await page(), "2 upload");
       await ok(up("site:3", { "skep.image-volumes": "discard" }));
       assert.equal(await page(), "3");
+    },
+  },
+  "copied-program": {
+    title: "a program that copies itself into its VOLUME is renewed, or beside data takes a label",
+    async play(stage) {
+      const steps = (version: string) => `mkdir /src; echo ${version} >/src/version`;
+      for (const version of ["1", "2", "3"])
+        await makeSite(stage.hosts.nodes, `blog:${version}`, "", steps(version));
+      const script = "[ -e /public/version ] || cp /src/* /public; exec sleep 1d";
+      const fileOf = (image: string, labels = {}) => {
+        const deploy = { labels, update_config: { monitor: "1s" } };
+        const web = { image, command: ["sh", "-c", script], stop_signal: "SIGKILL", deploy };
+        return join(stage.project("blog", { services: { web } }), "compose.yaml");
+      };
+      const docker = (image: string, labels = {}) =>
+        stage.manager.docker(
+          "stack",
+          "deploy",
+          "--detach=false",
+          "-c",
+          fileOf(image, labels),
+          "blog",
+        );
+      const version = () => stage.exec("blog_web", "cat /public/version");
+      await ok(docker("blog:1"));
+      await eventually("the volume is adopted", SOON_MS, () => mountsOf(stage, "blog_web"));
+      await ok(docker("blog:2"));
+      assert.equal(await version(), "2");
+      await stage.exec("blog_web", "echo photo >/public/upload");
+      const labels = /skep.image-volumes=keep.*skep.image-volumes=discard/s;
+      assert.match(await refused(docker("blog:3")), labels);
+      assert.match(await refused(stage.skep("up", "-f", fileOf("blog:3"))), labels);
+      await ok(docker("blog:3", { "skep.image-volumes": "discard" }));
+      assert.equal(await version(), "3");
     },
   },
   "touched-files": {

@@ -109,6 +109,7 @@ export function containersOf({ hosts, clock }: DataCluster) {
       return machine?.pulling.has(image) ? "late" : (machine?.filesOfImage(image) ?? "none");
     },
     recognize: async () => false,
+    hasOutdatedCopies: async () => false,
     async pathsOf(image: string, nodeId) {
       if (machineOf(nodeId)?.pulling.has(image)) throw new Error(`it lacks the image ${image}`);
       return volumesOfImage(image);
