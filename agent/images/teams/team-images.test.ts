@@ -150,3 +150,30 @@ test.each([
 ])("%s is skepd's own registry: %s", (image, expected) => {
   expect(isOwnRegistry(image, 4000)).toBe(expected);
 });
+
+test.each([
+  ["a login", JANE],
+  ["an admin", SKEPD],
+])("a team's database keeps its image for %s, until an upload has its name", async (_, caller) => {
+  const { push, settle, tags, create } = await teamsForTest();
+  const old = `mongo:8@${digestOf("old")}`;
+  const Mounts = [{ Type: "volume", Source: "shop_rows", Target: "/rows" }];
+  const Labels = { "com.docker.stack.namespace": "shop" };
+  const spec = {
+    Name: "shop_web",
+    Labels,
+    TaskTemplate: { ContainerSpec: { Image: old, Mounts } },
+  };
+  const servicePath = await create("shop", old, { specJson: Buffer.from(JSON.stringify(spec)) });
+  tags.set("mongo:8", PUBLIC);
+  const deploy = () =>
+    settle(caller, "shop", "mongo:8", {
+      query: "resolveImage=always",
+      pull: "unasked",
+      servicePath,
+    });
+  const allowed = caller === JANE && { allowed: old };
+  expect(await deploy()).toMatchObject({ image: old, isOutdated: true, ...allowed });
+  const upload = await push(JANE, "shop", "mongo:8", ["own"]);
+  expect((await deploy()).image).toBe(upload.image);
+});
