@@ -57,7 +57,7 @@ export interface RuntimeVolumes {
   lastUsedName?(name: string, signal: AbortSignal): Promise<string>;
   list(signal: AbortSignal): Promise<readonly NamedVolume[]>;
   /** Calls the listener whenever a volume is deleted, by anyone. Ends when the engine's stream does. */
-  followRemovals?(listener: () => void, signal: AbortSignal): Promise<void>;
+  followRemovals?(listener: (name: string) => void, signal: AbortSignal): Promise<void>;
   /** Leaves a volume that exists as it is. */
   create(name: string, settings: NewVolume, signal: AbortSignal): Promise<void>;
   /**

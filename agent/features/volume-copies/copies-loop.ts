@@ -14,9 +14,10 @@ import {
   MAX_HOLDINGS,
   WHOLE_LIST,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
+import { REMOVALS, type Removal } from "../../../shared/features/volume-copies/removals-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
-import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -49,6 +50,9 @@ const MAX_ERROR_LENGTH = 600;
 export class CopiesLoop {
   readonly #ports: CopiesPorts;
   readonly #topic: NodeTopic<CopyReportRow>;
+  readonly #removals: NodeTopic<Removal>;
+  /** The removals that the leader has not heard of, oldest first. */
+  readonly #unheard = new Map<string, Instant>();
   readonly #stop = new AbortController();
   readonly #jobs = new Map<string, { readonly id: string; readonly end: AbortController }>();
   readonly #running = new Set<Promise<void>>();
@@ -62,23 +66,40 @@ export class CopiesLoop {
   constructor(ports: CopiesPorts) {
     this.#ports = ports;
     this.#topic = ports.topics.follow(COPIES, (orders) => this.#apply(orders));
+    this.#removals = ports.topics.follow(REMOVALS, (heard) => {
+      for (const [name, { atMs }] of heard)
+        if (this.#unheard.get(name) === atMs) this.#dropRemoval(name);
+    });
     ports.unknownTasks.onChange(() => this.listSoon());
     this.listSoon();
     void this.#followRemovals();
   }
 
-  /** Only a list tells the leader that the volume of a service without tasks is gone. */
   async #followRemovals(): Promise<void> {
     const { volumes, clock, logger } = this.#ports;
     const { signal } = this.#stop;
     while (volumes?.followRemovals !== undefined && !signal.aborted) {
       await volumes
-        .followRemovals(() => this.listSoon(AFTER_REMOVAL_MS), signal)
+        .followRemovals((name) => this.#noteRemoval(name), signal)
         .catch((error: unknown) => {
           if (!signal.aborted) logger.debug({ err: messageOf(error) }, "cannot follow volumes");
         });
       await sleep(clock, RECONNECT_MS, signal);
     }
+  }
+
+  #noteRemoval(name: string): void {
+    const [oldest = ""] = this.#unheard.keys();
+    if (this.#unheard.size >= REMOVALS.maxReports) this.#dropRemoval(oldest);
+    const atMs = Math.floor(this.#ports.clock.now());
+    this.#unheard.set(name, atMs);
+    this.#removals.report(name, { atMs });
+    // Only a list tells the leader that the volume of a service without tasks is gone.
+    this.listSoon(AFTER_REMOVAL_MS);
+  }
+
+  #dropRemoval(name: string): void {
+    if (this.#unheard.delete(name)) this.#removals.report(name, undefined);
   }
 
   listSoon(delayMs = 0): void {
@@ -159,7 +180,12 @@ export class CopiesLoop {
 
   #list(signal: AbortSignal): Promise<Result> {
     return this.#listing.run(async () => {
-      this.#report((await this.#ports.disk?.copies.list(signal)) ?? new Map());
+      const unheard = [...this.#unheard.keys()];
+      const found = (await this.#ports.disk?.copies.list(signal)) ?? new Map<string, FoundCopy[]>();
+      this.#report(found);
+      // A late report must not end the home of a newer volume with that name.
+      for (const name of unheard)
+        if (found.get(name)?.some(({ role }) => role === "other")) this.#dropRemoval(name);
       return {};
     });
   }

@@ -22,6 +22,7 @@ import { backoffMs } from "../../../shared/util/backoff.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
+import type { EngineEvent } from "../../engine/engine-types.ts";
 import { isEmptyFolder } from "../../engine/storage-driver.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import type { NotedVolume } from "../../engine/writes/write-note.ts";
@@ -252,12 +253,13 @@ export class EngineVolumes implements RuntimeVolumes {
     return all;
   }
 
-  async followRemovals(listener: () => void, signal: AbortSignal): Promise<void> {
+  async followRemovals(listener: (name: string) => void, signal: AbortSignal): Promise<void> {
     // Docker says `destroy`, and Podman one of the others.
     const filters = JSON.stringify({ type: ["volume"], event: ["destroy", "remove", "prune"] });
     const request = { query: { filters }, timeoutMs: 0 };
     const events = await this.#client.stream("GET", "/events", request, signal);
-    for await (const _event of jsonLines<unknown>(events)) listener();
+    for await (const { Actor } of jsonLines<EngineEvent>(events))
+      listener(Actor?.ID || (Actor?.Attributes?.["name"] ?? ""));
   }
 
   async #describe(given: EngineVolume, signal: AbortSignal): Promise<RuntimeVolume> {

@@ -25,7 +25,7 @@ import {
   shortCopyId,
 } from "../../volumes/copies.ts";
 import { decideDeletion } from "../../volumes/deletion.ts";
-import { binds, forgotten, isAt } from "../../volumes/home.ts";
+import { binds, isAt } from "../../volumes/home.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { endRecords } from "../../volumes/mounts/records.ts";
 import { listedChange } from "../../volumes/mounts/separated.ts";
@@ -42,6 +42,7 @@ import {
 } from "./measured.ts";
 import { isSameBasis, Questions } from "./questions.ts";
 import { basisOf, changesOf, type Holdings, holdingsIn, unheardRestore } from "./reconcile.ts";
+import { endHome } from "./removals-loop.ts";
 import { changedFaults } from "./vanished.ts";
 
 export const COPIES_VIEW: DutyView<CopiesLoop> = { name: "volume copies" };
@@ -395,13 +396,9 @@ export class CopiesLoop {
   }
 }
 
-/** After `skep volume rm`, the volume has no home, and nobody misses its backups. */
 function writeGone(tx: WriteTx, copy: VolumeCopy): void {
   tx.remove("volumeCopy", copy.id);
   const home = tx.get("volumeHome", copy.volume);
   if (!binds(home) && copy.role === "other") endRecords(tx, copy.volume);
-  if (home === undefined || !isHomesCopy(home, copy, recordsOf(tx).nodeOf)) return;
-  endRecords(tx, home.id);
-  tx.update("volumeHome", forgotten(home));
-  if (tx.get("volumeBackup", home.id) !== undefined) tx.remove("volumeBackup", home.id);
+  if (home !== undefined && isHomesCopy(home, copy, recordsOf(tx).nodeOf)) endHome(tx, home);
 }

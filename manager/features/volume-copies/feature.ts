@@ -12,6 +12,7 @@ import { disputeFindings } from "./disputed-volumes.ts";
 import { lapsedBackupFindings } from "./lapsed-backups.ts";
 import { startMounters } from "./mounters-loop.ts";
 import { ONLY_COPY } from "./only-copies.ts";
+import { startRemovals } from "./removals-loop.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
 import { useCopies } from "./use.ts";
 import { vanishedVolumeFindings } from "./vanished-volumes.ts";
@@ -79,6 +80,7 @@ export const VOLUME_COPIES: ManagerFeature = {
   actingDuty(ports, signal) {
     new CopiesLoop(ports).start(signal);
     startMounters(ports, signal);
+    startRemovals(ports, signal);
   },
   routes: ROUTES,
   clusterActions: {

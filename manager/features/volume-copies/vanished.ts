@@ -14,14 +14,17 @@ import type { Holdings } from "./reconcile.ts";
 
 const LAST_NUMBER = /\d+(?=\D*$)/;
 
-/** Returns the services that mount the volume, unless one of them has a task. */
-export function idleMountersOf(tx: ReadTx, name: string): readonly Service[] {
+export function mountersOf(tx: ReadTx, name: string): readonly Service[] {
   // The store's index has the names of a service's first slot.
   const slots = [1, Number(LAST_NUMBER.exec(name)?.[0].slice(0, 9) ?? 1)];
-  const services = mountersOfNames(tx, [name, name.replace(LAST_NUMBER, "1")]).filter(
-    ({ id, spec }) =>
-      slots.some((slot) => localVolumesOf(spec, id, slot).some((one) => one.name === name)),
+  return mountersOfNames(tx, [name, name.replace(LAST_NUMBER, "1")]).filter(({ id, spec }) =>
+    slots.some((slot) => localVolumesOf(spec, id, slot).some((one) => one.name === name)),
   );
+}
+
+/** Returns the services that mount the volume, unless one of them has a task. */
+export function idleMountersOf(tx: ReadTx, name: string): readonly Service[] {
+  const services = mountersOf(tx, name);
   const isActive = (task: Task): boolean => isWanted(task) && !isTerminal(task.status.state);
   return services.some(({ id }) => tx.by("task", "service", id).some(isActive)) ? [] : services;
 }

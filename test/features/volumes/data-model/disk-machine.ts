@@ -273,10 +273,17 @@ export class DiskMachine extends VolumeMachine {
     if (folder !== undefined) this.#ledger.delete(folder, `${name} on ${this.hostname}`);
     this.#folders.delete(pathOf(name));
     this.engineVolumes.delete(name);
+    this.#onRemoval?.(name);
   }
+
+  #onRemoval: ((name: string) => void) | undefined;
 
   readonly engine: RuntimeVolumes = {
     root: "",
+    followRemovals: (listener, signal) => {
+      this.#onRemoval = (name) => signal.aborted || listener(name);
+      return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
+    },
     basePath: async () => BASE,
     rootUid: async () => 0,
     find: async (name) => {

@@ -147,7 +147,7 @@ const ON_DOCKER: Sequences = {
   },
 
   "deleted-volume": {
-    title: "a deleted volume is listed as missing, and the deploy says how to start afresh",
+    title: "a deploy starts afresh after the volume was removed at the engine",
     async play(stage) {
       const folder = stage.project("anew", {
         services: { db: app("data:/d") },
@@ -158,9 +158,7 @@ const ON_DOCKER: Sequences = {
       await eventually("the volume is deleted", SOON_MS, () =>
         stage.manager.engine("volume", "rm", "anew_data"),
       );
-      assert.match(await ok(stage.skep("volume", "ls")), /anew_data +host-1 +missing/);
-      assert.match(await refused(stage.skepIn(folder, "up")), /skep volume forget anew_data/);
-      await ok(stage.skep("volume", "forget", "anew_data"));
+      await ok(stage.skepIn(folder, "up"));
       await stage.container("anew_db");
     },
   },
