@@ -14,6 +14,7 @@ import { isDisputed } from "./copies.ts";
 import { isAt, isReachable } from "./home.ts";
 import { recordsOf, type VolumeRecords } from "./records.ts";
 import { isUnderWay, STOPPED } from "./under-way.ts";
+import { uncheckedReason } from "./unreported.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** An old copy stays this long after a task has run at the new home. */
@@ -104,9 +105,10 @@ function reasonAmong(
  */
 export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): TaskError | undefined {
   const names = view.volumesOf(task).map(({ name }) => name);
-  if (names.length === 0) return awaitedReason(view, task);
+  const ofRestore = awaitedReason(view, task) ?? uncheckedReason(view, task);
+  if (names.length === 0) return ofRestore;
   const advise = (): string => disputeAdvice(view, names)?.text ?? "";
-  return reasonAmong(view, names, nodeId, advise) ?? awaitedReason(view, task);
+  return reasonAmong(view, names, nodeId, advise) ?? ofRestore;
 }
 
 /** Like `holdReason`, for the write of a placement: a move may have gone on since the decision. */

@@ -442,10 +442,10 @@ export class VolumeView implements VolumeRecords {
     this.revision++;
   }
 
-  #putSpec(id: ServiceId, version: number, spec: ServiceSpec): void {
+  #putSpec(id: ServiceId, version: number, spec: ServiceSpec, mayHaveData = false): void {
     const isLocal =
       mountsLocalVolume(withPlainVolumes(spec)) || localDataOf(spec, id, 1).length > 0;
-    if (isLocal || writtenBy({ id, spec }).length > 0)
+    if (isLocal || mayHaveData || writtenBy({ id, spec }).length > 0)
       cached(this.#specs, id, () => new Map()).set(version, spec);
   }
 
@@ -458,9 +458,10 @@ export class VolumeView implements VolumeRecords {
     const { id, spec, specVersion, meta } = service;
     const stack = spec.Labels?.[STACK_LABEL];
     if (stack) this.#stacks.set(stack, Math.max(meta.createdMs, this.#stacks.get(stack) ?? 0));
-    this.#putSpec(id, specVersion, spec);
+    this.#putSpec(id, specVersion, spec, service.hasUncheckedVolumes);
     this.followers.put(id, service);
     if (!this.#specs.has(id)) return;
+    if (this.#services.get(id)?.hasUncheckedVolumes) this.revision++;
     const isSameSpec = this.#services.get(id)?.specVersion === specVersion;
     if (!isSameSpec) this.#undeclare(id);
     this.#services.set(id, service);

@@ -12,6 +12,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import { nextSuccession, withWaitingTokens } from "../../ca/succession.ts";
 import type { State } from "../../store/state.ts";
 import { doubtVolumes } from "../../volumes/restored.ts";
+import { assumeUnreportedData } from "../../volumes/unreported.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
 
 export function clusterOf(state: Pick<State, "all">, clusterId: string): Cluster {
@@ -45,6 +46,7 @@ function formerManager(node: Node, now: Instant): Node {
 export function adoptState(state: State, self: Node, now: Instant, backupMs: Instant = 0): void {
   // The records that a restore adds need the base level.
   state.level = Math.max(state.level, BASE_LEVEL);
+  assumeUnreportedData(state);
   doubtVolumes(state, backupMs, now);
   for (const cluster of [...state.all("cluster")]) {
     const founding = { founderId: self.id, atMs: now, isRestore: true };

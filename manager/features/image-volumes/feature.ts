@@ -4,6 +4,7 @@ import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volume
 import type { ManagerFeature } from "../../api/feature.ts";
 import { seldom } from "../../checks/finding.ts";
 import { noteLastingVolumes } from "../../image-volumes/removal.ts";
+import { startUnchecked } from "../../image-volumes/unchecked-loop.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
 import { imageVolumeNotices } from "./notices.ts";
 
@@ -12,4 +13,5 @@ export const IMAGE_VOLUMES: ManagerFeature = {
   problemChecks: [seldom(imageVolumeNotices)],
   complete: withLastingMounts,
   beforeRemove: noteLastingVolumes,
+  actingDuty: startUnchecked,
 };

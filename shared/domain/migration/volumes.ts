@@ -1,5 +1,5 @@
 /** Reads the moves, the copies and the teams' claims of volumes as any release stored them. */
-import type { OwnedVolume, VolumeCopy, VolumeMove } from "../objects.ts";
+import type { Node, OwnedVolume, VolumeCopy, VolumeMove } from "../objects.ts";
 import { ANY_MARKED } from "../volumes/volume-identity.ts";
 
 /**
@@ -36,4 +36,9 @@ export function claimedIdentities(
   atHome: string,
 ): readonly string[] | undefined {
   return identities ?? (isNew ? [ANY_MARKED, atHome] : undefined);
+}
+
+/** Up to 0.6.0 a node told nobody of the data in a plain bind mount or in an anonymous volume. */
+export function hasReportedData({ description }: Node): boolean {
+  return !/^0\.[0-6]\./.test(description?.skepVersion ?? "");
 }

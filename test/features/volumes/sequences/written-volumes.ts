@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { addressFlags, SKEPD, wipe } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import type { Host } from "../../../lib/hosts.ts";
 import { eventually } from "../../../lib/wait.ts";
@@ -62,6 +63,65 @@ function mountsOf(stage: Stage, service: string): Promise<string> {
 }
 
 export const WRITTEN_VOLUMES: Sequences = {
+  "unreported-data": {
+    title: "a restored backup of 0.6.0 starts no service without its folder or its image's VOLUME",
+    hosts: { release: "0.6.0" },
+    async play(stage) {
+      const { manager, hosts } = stage;
+      const [backup, worker] = [join(hosts.folder, "cluster.backup"), stage.host(2)];
+      await makeSite(hosts.nodes, "site", "");
+      await Promise.all(hosts.nodes.map((host) => host.runOk("mkdir", "-p", "/srv/rows")));
+      const bind = ["--mount", "type=bind,source=/srv/rows,target=/public", BUSYBOX_IMAGE];
+      const services = [
+        ["folder", manager, bind],
+        ["image", manager, ["site"]],
+        ["late", worker, ["site"]],
+        ["plain", manager, [BUSYBOX_IMAGE]],
+      ] as const;
+      for (const [name, host, words] of services) {
+        const pin = `node.hostname==${host.name}`;
+        const flags = ["-d", "--no-resolve-image", "--init", "--name", name, "--constraint", pin];
+        await manager.dockerOk("service", "create", ...flags, ...words, "sleep", "1d");
+        if (name !== "plain") await stage.exec(name, `echo ${name} >/public/row`);
+        else await stage.container(name);
+        await manager.dockerOk("service", "update", "-d", "--constraint-rm", pin, name);
+      }
+      const { id } = await stage.container("image", manager);
+      const volume = await manager.engine("inspect", "-f", "{{(index .Mounts 0).Name}}", id);
+      await ok(stage.releasedSkep("0.6.0", "/", "backup", "create", backup));
+
+      manager.powerOff();
+      wipe(manager);
+      await Promise.all([worker.stop(), stage.host(3).stop()]);
+      for (const host of hosts.nodes) host.program = SKEPD;
+      await Promise.all([manager.powerOn(), stage.host(3).start()]);
+      await ok(stage.skep("backup", "restore", backup, ...addressFlags(manager)));
+      await stage.container("plain");
+      const waits = (name: string, why: RegExp) =>
+        eventually(`${name} says why it waits`, 2 * SOON_MS, async () =>
+          why.exec(await manager.dockerOk("service", "ps", "--no-trunc", name))?.at(-1),
+        );
+      const use = await waits("folder", /`skep (volume use [^`]+)`/);
+      const mount = await waits("image", /`skep (service update [^`]+)`/);
+      await waits("late", /node of its last task/);
+      assert.deepEqual(
+        [await stage.containers("folder"), await stage.containers("image")],
+        [[], []],
+      );
+
+      await ok(stage.skep(...use.split(" ")));
+      const update = [...mount.replace("NAME", volume).split(" "), "-d"];
+      const [, first] = /`skep (volume use [^`]+)`/.exec(await refused(stage.skep(...update)));
+      await ok(stage.skep(...first.split(" ")));
+      await ok(stage.skep(...update));
+      await worker.start();
+      await eventually("late has a task again", SOON_MS, async () =>
+        / late +replicated +1\/1 /.test(await manager.dockerOk("service", "ls")),
+      );
+      for (const name of ["folder", "image", "late"])
+        assert.equal(await stage.exec(name, "cat /public/row"), name);
+    },
+  },
   "created-database": {
     title: "a database of service create and of docker stack deploy keeps its rows",
     hosts: {},
