@@ -41,8 +41,7 @@ export function settleMountsOf(
   if (stored === undefined || stored.spec === before?.spec) return [];
   const imageVolumes = [...read, ...(stored.imageVolumes ?? [])];
   const after = read.length === 0 ? stored : { ...stored, imageVolumes };
-  const isOneByOne = context.review.yes.client === "docker";
-  return settleMounts(tx, { changes: [{ before, after }], isOneByOne }, context).flatMap(warningOf);
+  return settleMounts(tx, { changes: [{ before, after }] }, context).flatMap(warningOf);
 }
 
 export function warningOf({ remark }: MountVerdict): readonly string[] {

@@ -13,6 +13,7 @@ import { PORT_ADDRESS } from "../protections/ports.ts";
 import { ROTATED_SECRET } from "../protections/revived-secrets.ts";
 import { SITE_PROTECTION } from "../protections/rules.ts";
 import { DATABASE_PASSWORD } from "../volumes/first-password.ts";
+import { HELD_TASK } from "../volumes/holds.ts";
 import { MOUNT_RULES } from "../volumes/mounts/rules.ts";
 import { NODE_ANSWERS } from "../volumes/sole-writers.ts";
 import { alterationsIn } from "./alterations.ts";
@@ -38,6 +39,7 @@ export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRul
     HIDDEN_FILES,
     UNKEPT_DATABASE,
     ...MOUNT_RULES,
+    HELD_TASK,
     NODE_ANSWERS,
     DRAIN,
   ];

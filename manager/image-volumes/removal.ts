@@ -21,7 +21,7 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { binds } from "../volumes/home.ts";
 import { inFirstSlot, mountAt, usualNameOf, withLastingMount } from "../volumes/lasting-mounts.ts";
 import { hasOwnData, impliedRecords, writeRecords } from "../volumes/mounts/records.ts";
-import { programOf } from "../volumes/mounts/writers.ts";
+import { programOf } from "../volumes/mounts/twins.ts";
 
 /** A deploy that has read the image finds a volume by its usual name, and other clients by its record. */
 export function noteLastingVolumes(tx: WriteTx, service: Service): void {

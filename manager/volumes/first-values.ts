@@ -4,14 +4,13 @@
  */
 
 import { hash } from "node:crypto";
-import { databaseOfImage } from "../../shared/domain/images/databases.ts";
 import type { Secret } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { imageOf, variablesOf } from "../../shared/domain/specs/spec-parts.ts";
+import { variablesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isAtOrIn } from "../../shared/domain/volumes/folders.ts";
 import type { ConfigId, SecretId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-import { isDatabase } from "./mounts/twins.ts";
+import { databaseServedBy } from "./mounts/twins.ts";
 
 export interface FirstStart {
   readonly database: string;
@@ -66,7 +65,7 @@ export function firstValuesOf(
   target: string,
   renewed: readonly Secret[] = [],
 ): Readonly<Record<string, string>> {
-  const server = isDatabase(spec) ? databaseOfImage(imageOf(spec))?.name : undefined;
+  const server = databaseServedBy(spec);
   const entries = [...variablesOf(spec)].flatMap(([name, text]) => {
     const first = firstStartOf(name);
     if (!first || !(first.database === server || isAtOrIn(target, first.folder))) return [];

@@ -20,7 +20,7 @@ import { isSame } from "../../shared/util/is-same.ts";
 import type { ReadTx } from "../store/types.ts";
 import { isLive } from "./current-home.ts";
 import { hasRun, isAt, isReachable } from "./home.ts";
-import { programOf } from "./mounts/writers.ts";
+import { programOf } from "./mounts/twins.ts";
 import { hasOneUser, isBorrower } from "./policy.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 

@@ -52,7 +52,7 @@ export function noteVolumes(
     }
     if (!isSameHome(home, next)) tx.update("volumeHome", next);
     const service = hasRun(after) && tx.get("service", after.serviceId);
-    if (service && hasOneTask(service.spec)) endSpread(tx, check.name);
+    if (service && hasOneTask(service.spec)) endSpread(tx, check.name, service.spec.Name);
     // The node checks the volumes of a team's task. Processes can't mark a new one.
     if (service && isHome && volume && (service.owner || volume.isNew)) bindOwner(tx, next);
   }

@@ -35,7 +35,9 @@ import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
 import { hasRunAway, hasSeveralWriters, isUntied } from "./mounts/records.ts";
 import { hadOneWriter, volumeHomeOf } from "./mounts/replica-writers.ts";
-import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
+import { isSpread } from "./mounts/splits.ts";
+import { databaseServedBy } from "./mounts/twins.ts";
+import { allowsSeveralWriters, clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
 /** What is known of a volume that several replicas mount. */
 type Standing =
@@ -140,27 +142,37 @@ export function sharableVolumes(tx: ReadTx, service: Described): readonly Storag
 function shouldShare(scene: Scene, spec: ServiceSpec, stored: Service | undefined): boolean {
   const { tx } = scene;
   const isIdle = mostReplicas(spec) === 0;
-  if (isPerNode(spec) || (hasOneTask(spec) && !isIdle)) return false;
-  if (stored && isHeldForMigration(stored)) return false;
+  if (isPerNode(spec) || (stored && isHeldForMigration(stored))) return false;
+  if (hasOneTask(spec) && !isIdle && !mayComeBack(stored, spec)) return false;
   const service = { id: stored?.id ?? NEW_ID, spec };
   const volumes = sharableVolumes(tx, service);
   if (labelOf(spec, VOLUME_LABEL) === "anywhere") return false;
   const hasShared = stored !== undefined && sharesHome(stored.spec);
   // A deploy that changes nothing must not run a job again.
   if (stored && isSameSpec(stored.spec, withSharedHome(spec, hasShared))) return hasShared;
-  // Without replicas, the mark says that several may come back.
-  if (volumes.length === 0) return isIdle && hadCommonFolder(tx, stored);
+  // With one replica or none, the mark says that several may come back.
+  if (volumes.length === 0) return hasOneTask(spec) && hadCommonFolder(tx, stored);
+  if (hasOneTask(spec) && !isIdle && !hasShared) return false;
   const hasDataFolder = volumes.some(({ name }) => isFolderVolume(name));
   if (!hasShared && !hasDataFolder && !waitsForHome(spec, clusterWaits(tx))) return false;
   if (!hasShared && hasSlotsOnSeveralNodes(tx, service)) return false;
   const wasAlone = (volume: Storage): boolean =>
     hadOneWriter(tx, stored, service, volume, volumeHomeOf(tx, volume));
-  if (isIdle && volumes.some(wasAlone)) return false;
+  if (hasOneTask(spec) && volumes.some(wasAlone)) return false;
   return decideSharing({
     standings: volumes.map((volume) => standingOf(scene, service, stored, volume)),
     isLikeCompose: scene.compose !== undefined,
     asksToSpread: asksToSpread(spec) || hasOwnFolders(stored),
   });
+}
+
+/**
+ * True if replicas have written side by side, and the change takes back no label that allowed it.
+ * A well-known database has had them by mistake.
+ */
+function mayComeBack(stored: Service | undefined, spec: ServiceSpec): boolean {
+  if (!stored || !hasSeveralWriters(stored.spec) || databaseServedBy(spec)) return false;
+  return allowsSeveralWriters(spec) || !allowsSeveralWriters(stored.spec);
 }
 
 function hadCommonFolder(tx: ReadTx, stored: Service | undefined): boolean {
@@ -185,8 +197,10 @@ function standingOf(
         (service === spec.Name || tx.by("service", "name", service).length === 0)),
   );
   const had = stored && storagesOf(stored).some((one) => one.name === name) ? stored : undefined;
-  if (had && (sharesHome(had.spec) || (hasOneTask(had.spec) && mostReplicas(had.spec) > 0)))
-    return "homed";
+  const isAlone = had && hasOneTask(had.spec) && mostReplicas(had.spec) > 0;
+  // Replicas that were scaled to one spread again, unless the label asks that they share.
+  const spreadsAgain = isSpread(tx, name) && !allowsSeveralWriters(spec);
+  if (had && (sharesHome(had.spec) || (isAlone && !spreadsAgain))) return "homed";
   if (isSplit) return "own-on-each-node";
   const home = tx.get("volumeHome", name);
   if (had && !hasOneTask(had.spec)) {

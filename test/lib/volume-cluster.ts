@@ -51,6 +51,8 @@ export class VolumeCluster extends VirtualCluster {
   readonly events: Readonly<Record<string, string>>[] = [];
   /** `create` and `update` accept what is guarded. Undefined plays the docker CLI, which can't. */
   guard: Guard | undefined = "accept";
+  /** False stores a change as a release would have that lacked a rule. */
+  isJudged = true;
   readonly #agents = new Map<string, Agent>();
 
   /** Has the nodes a, b and c. */
@@ -77,6 +79,7 @@ export class VolumeCluster extends VirtualCluster {
 
   /** Puts the written service through the check of mounts and the rules. Returns the warnings. */
   #settle(tx, id, before) {
+    if (!this.isJudged) return [];
     const context = { ...this.context, guard: this.guard };
     return reviewed(tx, context, (own) => settleMountsOf(tx, id, before, own));
   }

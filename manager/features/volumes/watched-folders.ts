@@ -16,7 +16,6 @@ import { isLive, newVolumeWarning } from "../../volumes/current-home.ts";
 import { binds, hasRun, homeAt, isAt, isTiedVolume, writeHome } from "../../volumes/home.ts";
 import {
   describedBy,
-  endSpread,
   givesUp,
   hasOwnData,
   newRecord,
@@ -142,7 +141,6 @@ export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string, n
   const earlier = before?.hostname ?? hostname;
   const warning = earlier !== hostname && newVolumeWarning(task, name, hostname, earlier);
   writeHome(tx, before, { ...home, used: true, identity, ...(warning && { warning }) });
-  endSpread(tx, name);
   if (isDropped(service, task, name)) noteLastWrite(tx, service, asked);
 }
 

@@ -8,6 +8,10 @@ import { DEPLOYS, edit, label, labelled, only, sending, volume } from "./case-pa
 import { doorsOf, ROLLBACK_DOORS, SPEC_DOORS } from "./world.ts";
 
 const DB = app("db", volume("data"));
+const AWAY = {
+  ...DB,
+  TaskTemplate: { ...DB.TaskTemplate, Placement: { Constraints: ["node.id!=w"] } },
+};
 const LEAVE = [
   "`skep volume leave data`",
   (world) => world.ok("POST", "/skep/v1/volumes/leave", { Names: ["data"] }).then(() => ({})),
@@ -243,6 +247,24 @@ export const DATA_CASES = {
         label("skep.volume", "anywhere"),
       ],
     ),
+  ],
+  "held-task": [
+    edit(DB, AWAY, [label("skep.volume", "follow"), label("skep.volume", "anywhere")]),
+    {
+      async scene(world) {
+        await world.up([AWAY]);
+        await world.up([DB]);
+        await world.written("data");
+      },
+      doors: ROLLBACK_DOORS,
+      request: { name: "shop_db" },
+      ways: [
+        [
+          "`skep volume move data ",
+          (world) => world.change("volumeHome", "data", (home) => ({ ...home, nodeId: NODE_ID })),
+        ],
+      ],
+    },
   ],
   "node-answers": [
     {

@@ -1,4 +1,7 @@
-/** Finds the service whose end a renamed service waits for. `added-writers.ts` decides who waits. */
+/**
+ * For 0.7.0: that release accepted a renamed service of the docker CLI, and let it wait for the end
+ * of the older one. Such a service must not start because of an upgrade. Nothing makes new records.
+ */
 
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
@@ -9,7 +12,7 @@ import { deleteFrom } from "../../../shared/util/delete-from.ts";
 import { allowsSeveralWriters } from "../policy.ts";
 import type { VolumeView } from "../volume-view.ts";
 import { hasOwnData } from "./records.ts";
-import { isTwinOf, stackOf } from "./twins.ts";
+import { programIn, stackOf, twinKeyOf } from "./twins.ts";
 import { mayStart } from "./writers.ts";
 
 /** The names of the services that have an `awaiting` record. */
@@ -39,13 +42,12 @@ export function predecessorOf(view: VolumeView, service: Service): Predecessor |
   for (const other of view.services()) {
     if (stackOf(other.spec) !== stackOf(spec) || other.meta.createdMs >= meta.createdMs) continue;
     if (!hasOwnData(other) || allowsSeveralWriters(other.spec)) continue;
+    if (programIn(other) !== programIn(service) && twinKeyOf(other) !== twinKeyOf(service))
+      continue;
     const theirs = stillWritten(view, other);
     const shared = writtenBy(service).find(
       (storage) =>
-        theirs.some(
-          (one) =>
-            sharesData(one, storage) && isTwinOf({ spec, storage }, { ...other, storage: one }),
-        ) &&
+        theirs.some((one) => sharesData(one, storage)) &&
         (!storage.local || haveCommonNode(view, service, other)),
     );
     if (shared !== undefined) return { name: other.spec.Name ?? "", storage: shared.name };

@@ -6,7 +6,7 @@ import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-r
 import { type Storage, sharesData, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
-import { needsHome } from "../policy.ts";
+import { allowsSeveralWriters, needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
 import { addedWriters } from "./added-writers.ts";
 import { earlierRecordsIn } from "./earlier.ts";
@@ -24,7 +24,7 @@ export interface MountCheck {
   /** If the change is stored, `records` take the place of `outdated`. */
   readonly outdated: readonly MountRecord[];
   readonly records: readonly MountRecord[];
-  /** The volumes that got a home only because their service had no replica for a while. */
+  /** The volumes that got a home only because their service had one replica or none for a while. */
   readonly homeless: readonly string[];
 }
 
@@ -58,7 +58,7 @@ function checkService(
   earlier: readonly MountRecord[],
 ): MountCheck {
   const { tx, files } = scene;
-  const { after } = change;
+  const { before, after } = change;
   const storages = storagesOf(after).filter(({ isData }) => isData);
   const left = checkLeaving(scene, change, earlier);
   const split = checkSplits(scene, change, earlier);
@@ -89,8 +89,10 @@ function checkService(
       ? one
       : withId({ ...one, service, stack }),
   );
+  const joinsOne = !!before && mostReplicas(before.spec) > 0 && allowsSeveralWriters(after.spec);
+  const spreads = !hasOneTask(after.spec) && !joinsOne;
   const homeless = earlier.flatMap(({ state, name }) =>
-    state === "spread" && !hasOneTask(after.spec) && !isKeptAtHome(tx, name) ? name : [],
+    state === "spread" && spreads && !isKeptAtHome(tx, name) ? name : [],
   );
   const outdated = [...taken, ...forgotten];
   return { verdicts: [...remarked, ...others], outdated, records, homeless };
@@ -128,7 +130,8 @@ function checkSplit(
 ): Partial<Findings> {
   const home = usedHomeOf(tx, place);
   const old = before && storagesOf(before).find(({ name }) => name === place.name);
-  const neededNoHome = !!before && !!old?.local && !needsHome(before.spec, old.local);
+  const neededNoHome =
+    !!before && !!old?.local && !hasOneTask(before.spec) && !needsHome(before.spec, old.local);
   const step = decideSplit({
     tasks: mostReplicas(after.spec) === 0 ? "none" : hasOneTask(after.spec) ? "one" : "several",
     known: known?.state,

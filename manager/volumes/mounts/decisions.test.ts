@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { decideAdded } from "./added-writers.ts";
 import { mayInherit } from "./earlier.ts";
 import { decideLeaving, staysLeft } from "./fates.ts";
 import { decideParts, decideStranding } from "./leaving.ts";
@@ -70,37 +69,28 @@ test.each([
 test.each([
   ["A: no task", { tasks: "none", known: "split" }, "keep-record"],
   ["B: was spread", { tasks: "none", wasSpread: true }, "note-spread"],
-  ["B: was split", { tasks: "none", wasSplit: true }, "note-split"],
-  ["C: accepted", { tasks: "several", known: "split", beginsToSplit: true }, "keep-record"],
-  ["D: one task again", { tasks: "one", known: "split" }, "nothing"],
-  ["D: spread again", { tasks: "several", known: "spread", beginsToSplit: true }, "nothing"],
-  ["E: it begins", { tasks: "several", beginsToSplit: true }, "split"],
-  ["F: anything else", { tasks: "several" }, "nothing"],
+  ["B: was spread, and has one task", { tasks: "one", wasSpread: true }, "note-spread"],
+  ["B: still has one task", { tasks: "one", known: "spread" }, "note-spread"],
+  ["C: was split", { tasks: "none", wasSplit: true }, "note-split"],
+  ["D: accepted", { tasks: "several", known: "split", beginsToSplit: true }, "keep-record"],
+  ["E: one task again", { tasks: "one", known: "split" }, "nothing"],
+  ["E: spread again", { tasks: "several", known: "spread", beginsToSplit: true }, "nothing"],
+  ["F: it begins", { tasks: "several", beginsToSplit: true }, "split"],
+  ["G: anything else", { tasks: "several" }, "nothing"],
 ])("a split, %s", (_name, facts, step) => {
   expect(decideSplit(facts)).toBe(step);
 });
 
 test.each([
-  ["A: one of several", { origin: "same", isAlike: true, hasCompany: true }, "orphan"],
-  ["B: new and similar", { origin: "same", isNew: true, isSimilar: true }, "renamed"],
-  ["C: alike", { origin: "unknown", isAlike: true }, "renamed"],
+  ["A: one of several", { origin: "same", isTwin: true, hasCompany: true }, "orphan"],
+  ["B: new, in its place", { origin: "same", isNew: true, takesItsPlace: true }, "renamed"],
+  ["C: its twin", { origin: "unknown", isTwin: true }, "renamed"],
   ["D: new", { origin: "same", isNew: true }, "orphan"],
-  ["E: unknown files", { origin: "unknown", isNew: true, isSimilar: true }, "orphan"],
-  ["F: a twin", { origin: "other", isAlike: true, isTwin: true }, "twin"],
-  ["no row: other files", { origin: "other", isNew: true, isSimilar: true }, undefined],
+  ["E: unknown files", { origin: "unknown", isNew: true, takesItsPlace: true }, "orphan"],
+  ["F: a twin", { origin: "other", isTwin: true }, "twin"],
+  ["no row: other files", { origin: "other", isNew: true, takesItsPlace: true }, undefined],
 ])("a second writer, %s", (_name, facts, sign) => {
   expect(decideWriter(facts)).toBe(sign);
-});
-
-test.each([
-  ["A: it awaits its twin", { sign: "twin", isAwaiting: true, isAdded: false }, "waits"],
-  ["B: it wrote before", { sign: "renamed", isAdded: false }, "allowed"],
-  ["B: one file has both", { sign: "twin", cameTogether: true, mayBeRenamed: true }, "allowed"],
-  ["C: the docker CLI adds it", { sign: "twin", mayBeRenamed: true }, "waits"],
-  ["D: a sure rename", { sign: "renamed", cameTogether: true }, "refusal"],
-  ["E: anything else", { sign: "twin" }, "guard"],
-])("a service beside another writer, %s", (_name, facts, fate) => {
-  expect(decideAdded({ isAdded: true, ...facts })).toBe(fate);
 });
 
 test.each([

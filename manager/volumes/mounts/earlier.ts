@@ -18,7 +18,7 @@ import {
   ownRecords,
 } from "./records.ts";
 import { type MountChange, replacedIn, type Scene } from "./scene.ts";
-import { programIn, programOf } from "./writers.ts";
+import { programIn, programOf } from "./twins.ts";
 
 /** The services that the request removes, or that its files no longer define. */
 interface Replaced {
@@ -61,7 +61,7 @@ export function earlierRecordsIn(scene: Scene): (change: MountChange) => readonl
   };
 }
 
-/** A renamed service that has waited for its predecessor has yet to take over that one's data. */
+/** For 0.7.0: a service that has waited for its twin has yet to take over that one's data. */
 function hasOnlyWaited(tx: ReadTx, service: Service): boolean {
   const isAwaiting = ({ state }: MountRecord): boolean => state === "awaiting";
   return (

@@ -32,7 +32,8 @@ import {
 } from "./records.ts";
 import { type MountChange, replacedIn, type Scene } from "./scene.ts";
 import { splitHomeOf } from "./splits.ts";
-import { mayWrite, programOf } from "./writers.ts";
+import { programOf } from "./twins.ts";
+import { mayWrite } from "./writers.ts";
 
 interface PartFacts {
   /** See `reaches`. */

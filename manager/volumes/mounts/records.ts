@@ -61,7 +61,7 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
   return imageVolumes?.find(({ image }) => image === imageOf(spec));
 }
 
-/** True if replicas write the service's data side by side, or did until it was scaled to 0. */
+/** True if replicas write the service's data side by side, or did until it was scaled down. */
 export function hasSeveralWriters(spec: ServiceSpec): boolean {
   return sharesHome(spec) || !(hasOneTask(spec) || isPerNode(spec));
 }
@@ -329,10 +329,13 @@ export function endRecords(tx: WriteTx, name: string): void {
   writeRecords(tx, ended, []);
 }
 
-/** For a home that has got data of its own, from a single writer, a move or a restore. */
-export function endSpread(tx: WriteTx, name: string): void {
+/**
+ * For a home that has got data of its own, from a move, a restore or a single writer.
+ * @param writer if this service has been spread itself, it may spread again
+ */
+export function endSpread(tx: WriteTx, name: string, writer?: string): void {
   const spread = tx.by("mountRecord", "storage", name).filter(({ state }) => state === "spread");
-  writeRecords(tx, spread, []);
+  if (!spread.some(({ service }) => service === writer)) writeRecords(tx, spread, []);
 }
 
 /** Keeps the next service with this name from being told of the volume that a node still has. */

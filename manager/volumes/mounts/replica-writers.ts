@@ -18,9 +18,8 @@ import { tieFactsOf, trackedVolumesOf } from "../ties.ts";
 import { hasOwnData, hasSeveralWriters, newRecord, ownRecords, usedHomeOf } from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
 import { maySplit } from "./splits.ts";
-import { isDatabase, stackOf } from "./twins.ts";
+import { databaseServedBy } from "./twins.ts";
 import { contentText } from "./words.ts";
-import { otherWriterOf } from "./writers.ts";
 
 /** Data that all replicas would write. */
 interface CommonData {
@@ -28,8 +27,6 @@ interface CommonData {
   readonly home: VolumeHome | undefined;
   /** With `skep.volume=anywhere`, each replica would write its node's folder. */
   readonly isPlainFolder?: boolean;
-  /** The service is new, and these are the data of its twin's only replica. */
-  readonly isTakenOver?: boolean;
 }
 
 /** Returns the home at which a task has written a named volume. */
@@ -52,7 +49,7 @@ export function hadOneWriter(
   const isWriter = (one: Service): boolean => writtenBy(one).some((its) => its.name === name);
   if (!writes) return false;
   if (before && isWriter(before)) return !hasSeveralWriters(before.spec);
-  if (home === undefined && !isDatabase(spec)) return false;
+  if (home === undefined && !databaseServedBy(spec)) return false;
   const records = tx.by("mountRecord", "storage", name);
   if (records.some(({ writers }) => writers === "several")) return false;
   const others = mountersOfNames(tx, [name]).filter(
@@ -72,9 +69,8 @@ export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[
   if (isPerNode(spec) || hasOneTask(spec) || allowsSeveralWriters(spec)) return [];
   const service = spec.Name ?? "";
   return writtenBy(after).flatMap((place): MountVerdict | never[] => {
-    const data = commonDataAt(scene, change, place);
-    if (!data || !(data.isTakenOver || hadOneWriter(tx, before, after, place, data.home)))
-      return [];
+    const data = commonDataAt(tx, after, place);
+    if (!data || !hadOneWriter(tx, before, after, place, data.home)) return [];
     const { home, isPlainFolder } = data;
     const name = home?.id ?? place.name;
     // The state keeps the look to the storage itself.
@@ -98,9 +94,7 @@ export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[
   });
 }
 
-function commonDataAt(scene: Scene, change: MountChange, place: Storage): CommonData | undefined {
-  const { tx } = scene;
-  const service = change.after;
+function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData | undefined {
   const { spec } = service;
   const { local, name, device } = place;
   if (local?.perSlot || device?.includes("{{")) return undefined;
@@ -108,27 +102,17 @@ function commonDataAt(scene: Scene, change: MountChange, place: Storage): Common
   if (home !== undefined) return sharesHome(spec) ? { home } : undefined;
   if (device === undefined && tx.get("volumeHome", name)?.identity !== EXTERNAL) return undefined;
   if (!waitsForHome(spec, clusterWaits(tx))) return undefined;
-  // Such a record says that the service had several replicas before it had none.
+  // Such a record says that the service had several replicas before it was scaled down.
   if (ownRecords(tx, service).some(({ state }) => state === "spread" || state === "split"))
     return undefined;
-  const folder = followedFolder(tx, service, place) ?? twinsFolder(scene, change, place);
+  const folder = followedFolder(tx, service, place);
   if (folder !== undefined) {
     const isApart = spec.TaskTemplate?.Placement?.MaxReplicas === 1;
     return isApart && maySplit(tx, service, place) ? undefined : folder;
   }
   // A share is there to be written from several nodes, so only a known database is refused.
   const isScratch = !mayTie(spec, device ?? name, service.files !== undefined);
-  return isDatabase(spec) && !isScratch ? { home: undefined } : undefined;
-}
-
-/** A renamed service has no home of its own for a plain folder before its first task. */
-function twinsFolder(scene: Scene, change: MountChange, place: Storage): CommonData | undefined {
-  const { spec } = change.after;
-  const twin =
-    place.local?.folder?.isPlain && isInStack(spec) && otherWriterOf(scene, change, place);
-  if (!twin || stackOf(twin.other.spec) !== stackOf(spec)) return undefined;
-  const folder = followedFolder(scene.tx, twin.other, place);
-  return folder && { ...folder, isTakenOver: !change.before && hasOneTask(twin.other.spec) };
+  return databaseServedBy(spec) && !isScratch ? { home: undefined } : undefined;
 }
 
 /** Replicas follow a local folder to its home, where Swarm would have spread them. */

@@ -29,10 +29,9 @@ export const MOUNT_RULES: readonly ChangeRule[] = [
     id: "second-writer",
     verdict: "asks",
     protects: "data with one writer",
-    finds: "add a second writer that seems to be the same program, or its successor",
-    instead: "remove the first one, or add the label `skep.volume=shared`",
-    clients:
-      "A service that the docker CLI adds to the first one's stack waits for its end instead",
+    finds:
+      "add a second writer that runs the same well-known database, differs only by its name, or may be the first one's successor",
+    instead: "`--prune`, remove the first one, or add the label `skep.volume=shared`",
   }),
   row({
     id: "replica-writers",

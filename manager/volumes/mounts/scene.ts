@@ -27,8 +27,6 @@ export interface MountRequest {
   /** The services that the request has removed. */
   readonly removed?: readonly Service[];
   readonly files?: Files | undefined;
-  /** The client has no way to say yes, and sends a stack's services one by one: the docker CLI. */
-  readonly isOneByOne?: boolean;
   /** `--renew-anon-volumes`. */
   readonly renews?: boolean;
 }

@@ -31,21 +31,23 @@ export interface SplitFacts {
 }
 
 /**
- * |   | tasks   | first case that applies | step                                       |
- * |---|---------|-------------------------|--------------------------------------------|
- * | A | none    | a record is known       | `keep-record`                              |
- * | B | none    | it was spread or split  | `note-spread` or `note-split`: record that |
- * | C | several | a split is accepted     | `keep-record`                              |
- * | D | any     | a record is known       | `nothing`, so the record ends              |
- * | E | several | a split begins          | `split`: a guard, unless there are no data |
- * | F | any     | anything else           | `nothing`                                  |
+ * |   | tasks     | first case that applies | step                                       |
+ * |---|-----------|-------------------------|--------------------------------------------|
+ * | A | none      | a record is known       | `keep-record`                              |
+ * | B | none, one | it was spread           | `note-spread`, so that it can spread again |
+ * | C | none      | it was split            | `note-split`                               |
+ * | D | several   | a split is accepted     | `keep-record`                              |
+ * | E | any       | a record is known       | `nothing`, so the record ends              |
+ * | F | several   | a split begins          | `split`: a guard, unless there are no data |
+ * | G | any       | anything else           | `nothing`                                  |
  */
 export function decideSplit(
   facts: SplitFacts,
 ): "keep-record" | "note-spread" | "note-split" | "split" | "nothing" {
   const { tasks, known, wasSpread, wasSplit, beginsToSplit } = facts;
   if (tasks === "none" && known !== undefined) return "keep-record";
-  if (tasks === "none") return wasSpread ? "note-spread" : wasSplit ? "note-split" : "nothing";
+  if (tasks !== "several" && (wasSpread || known === "spread")) return "note-spread";
+  if (tasks === "none") return wasSplit ? "note-split" : "nothing";
   if (tasks === "several" && known === "split") return "keep-record";
   return known === undefined && beginsToSplit ? "split" : "nothing";
 }
@@ -69,7 +71,7 @@ export function splitHomeOf(
   return isPerNode(spec) && isKeptAtHome(tx, name) ? undefined : home;
 }
 
-/** True if the volume has a home only because a service of several replicas has none at present. */
+/** True if the volume has a home only because a service of several replicas is scaled to one or none. */
 export function isSpread(tx: ReadTx, name: string): boolean {
   return tx.by("mountRecord", "storage", name).some(({ state }) => state === "spread");
 }

@@ -1,76 +1,72 @@
-/** Says whether two services that write one storage are probably one server under two names. */
+/**
+ * Says whether two services are *twins*: both run the server of one well-known database, or they
+ * differ only by their names. Twins don't write one storage side by side unless a user says so.
+ */
 
+import { databaseOfImage } from "../../../shared/domain/images/databases.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import type { Storage } from "../../../shared/domain/volumes/storage.ts";
-import { hasOneUser } from "../policy.ts";
+import { type Described, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 
-export interface Writer {
-  readonly spec: ServiceSpec;
-  readonly storage: Storage;
+/** What may stand before a server's name in a command. */
+const LAUNCHER = /^(\S*sh -\w*c |\S*entrypoint\S* |exec )*/;
+/** Clients and Skep derive these labels from the names and the rest of the spec. */
+const DERIVED_LABEL = /^(com\.docker\.|io\.skep\.|skep\.paths$)/;
+
+/** Twins have the same key. */
+export function twinKeyOf(service: Described): string {
+  return databaseServedBy(service.spec) ?? JSON.stringify(withoutName(service));
 }
 
-/** The names of a database's images, and the commands that start its server. */
-const DATABASES: readonly { readonly image: RegExp; readonly server: RegExp }[] = [
-  { image: /^(postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/, server: /^postgres$/ },
-  { image: /^(mysql(-server)?|mariadb|percona(-server)?)$/, server: /^(mysqld|mariadbd)$/ },
-  { image: /^mongo(db)?$/, server: /^mongod$/ },
-  { image: /^(redis|valkey)$/, server: /^(redis|valkey)-server$/ },
-];
-
-/** Tasks that share their storage with each other can take one more writer. */
-export function isTwinOf(own: Writer, other: Writer): boolean {
-  const { name, local = { name, perSlot: false, writes: true } } = other.storage;
-  if (!hasOneUser(other.spec, local)) return false;
-  const database = databaseOf(own.spec);
-  return (
-    imageAndCommandOf(own.spec) === imageAndCommandOf(other.spec) ||
-    (database !== undefined && database === databaseOf(other.spec)) ||
-    isOfRenamedStack(own, other)
-  );
+/** Returns undefined for a database's client, such as `pg_dump` from the same image. */
+export function databaseServedBy(spec: ServiceSpec): string | undefined {
+  const { Command = [], Args = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+  const [first = ""] = [...Command, ...Args].join(" ").replace(LAUNCHER, "").trim().split(/\s/);
+  const database = databaseOfImage(imageOf(spec));
+  const isServer = /^(-|$)/.test(first) || database?.servers.includes(baseName(first));
+  return isServer ? database?.name : undefined;
 }
 
-export function isDatabase(spec: ServiceSpec): boolean {
-  return databaseOf(spec) !== undefined;
-}
-
-/** A server's flags and its image's publisher often change along with its name. */
-function databaseOf(spec: ServiceSpec): object | undefined {
-  const [command = "-"] = commandOf(spec);
-  return DATABASES.find(
-    ({ image, server }) =>
-      image.test(imageNameOf(spec)) && (command.startsWith("-") || server.test(baseName(command))),
-  );
-}
-
-/** A file that is deployed from another folder keeps its keys and paths, but not its built images. */
-function isOfRenamedStack(own: Writer, other: Writer): boolean {
-  const key = keyInStack(own.spec);
-  return (
-    key !== undefined &&
-    key === keyInStack(other.spec) &&
-    own.storage.target === other.storage.target
-  );
-}
-
-function keyInStack(spec: ServiceSpec): string | undefined {
-  const [prefix, name = ""] = [`${stackOf(spec) ?? ""}_`, spec.Name];
-  return stackOf(spec) && name.startsWith(prefix) ? name.slice(prefix.length) : undefined;
+/** Lists what tells a service's program what to do, and who reaches it. */
+function withoutName(service: Described): readonly unknown[] {
+  const { spec } = service;
+  const container = spec.TaskTemplate?.ContainerSpec ?? {};
+  const { Command = [], Args = [], Env = [], Secrets = [], Configs = [] } = container;
+  const [image = ""] = imageOf(spec).split("@");
+  const inStack = (name = ""): string => name.replace(`${stackOf(spec)}_`, "");
+  const lists = [
+    Env,
+    storagesOf(service).flatMap(({ origin, target, device, name, subpath }) =>
+      origin === undefined ? `${target} ${inStack(device ?? name)}${subpath}` : [],
+    ),
+    Secrets.map(({ SecretName }) => inStack(SecretName)),
+    Configs.map(({ ConfigName }) => inStack(ConfigName)),
+    Object.entries({ ...container.Labels, ...spec.Labels })
+      .filter(([name]) => !DERIVED_LABEL.test(name))
+      .map(String),
+    (spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort }) => PublishedPort || []),
+  ];
+  return [
+    programOf(image, spec.Name) && image.replace(/:latest$/, ""),
+    [...Command, ...Args],
+    lists.map((list) => list.toSorted()),
+  ];
 }
 
 export function stackOf({ Labels }: ServiceSpec): string | undefined {
   return Labels?.[STACK_LABEL];
 }
 
-/** Leaves out the image's tag, which often changes along with a name. */
-export function imageAndCommandOf(spec: ServiceSpec): string {
-  return JSON.stringify([repositoryOf(imageOf(spec)), ...commandOf(spec)]);
+/** Compose names a built image after its service, so a rename changes that too. */
+export function programOf(image: string, service = ""): string {
+  const plain = (text: string): string => text.toLowerCase().replaceAll("_", "-");
+  const repository = repositoryOf(image);
+  return plain(baseName(repository)) === plain(service) ? "" : repository;
 }
 
-export function commandOf({ TaskTemplate }: ServiceSpec): readonly string[] {
-  const { Command = [], Args = [] } = TaskTemplate?.ContainerSpec ?? {};
-  return [...Command, ...Args];
+export function programIn({ spec }: Described): string {
+  return programOf(imageOf(spec), spec.Name);
 }
 
 export function repositoryOf(image: string): string {

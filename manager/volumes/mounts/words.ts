@@ -16,7 +16,7 @@ import { recordsOf } from "../records.ts";
 import { nodeWord } from "../recovery.ts";
 import type { Predecessor } from "./awaiting.ts";
 import { usedHomeOf } from "./records.ts";
-import { stackOf } from "./twins.ts";
+import { databaseServedBy, stackOf } from "./twins.ts";
 import type { OtherWriter } from "./writers.ts";
 
 const MAX_HOSTS = 3;
@@ -165,9 +165,11 @@ export function writerText(
   { other, sign }: OtherWriter,
 ): string {
   const Name = shown(tx, "service", other.spec.Name);
+  const database = databaseServedBy(other.spec);
+  const why = database ? `both run ${database}` : "the two differ only by their names";
   const what =
     sign === "twin"
-      ? `the service ${Name} writes the ${titleOf(name)} too, and seems to be the same program`
+      ? `the service ${Name} writes the ${titleOf(name)} too, and ${why}`
       : `${Name}, which the file no longer has, still writes the ${titleOf(name)}`;
   return `${service}: ${what}. ${TWO_WRITERS}`;
 }
@@ -179,9 +181,11 @@ export function writerAhead(tx: ReadTx, { spec }: Service, { other, sign }: Othe
   if (name !== other.spec.Name) return SHARING;
   const isOtherStack = stack && stackOf(spec) && stack !== stackOf(spec);
   const sameStack = isOtherStack ? `To update ${name}, deploy under the stack name ${stack}. ` : "";
-  return `${sameStack}To replace it, first run \`${sh`skep service rm ${name}`}\`, which keeps the data. ${SHARING}`;
+  const prune = stack && stack === stackOf(spec) ? "deploy with --prune, or " : "";
+  return `${sameStack}To replace it, ${prune}first run \`${sh`skep service rm ${name}`}\`, which keeps the data. ${SHARING}`;
 }
 
+/** For 0.7.0: the rest of this file describes the wait of awaiting.ts. */
 export function predecessorText({ name, storage }: Predecessor): string {
   const what = `${name}, which writes the ${titleOf(storage)} too and seems to be the same program`;
   return `waits for the end of the service ${what}. ${TWO_WRITERS}`;

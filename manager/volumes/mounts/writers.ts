@@ -3,7 +3,6 @@
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { TwinWriters } from "../../../shared/domain/verdict/problem.ts";
@@ -15,22 +14,13 @@ import {
   writtenBy,
 } from "../../../shared/domain/volumes/storage.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { isSame } from "../../../shared/util/is-same.ts";
 import { mountersNear } from "../../store/mounters.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { allowsSeveralWriters } from "../policy.ts";
+import { allowsSeveralWriters, hasOneUser } from "../policy.ts";
 import { hasOwnData, isUntied, nodesFor, ownRecords, usedHomeOf } from "./records.ts";
 import type { MountChange, Scene } from "./scene.ts";
-import {
-  baseName,
-  commandOf,
-  imageAndCommandOf,
-  imageNameOf,
-  isTwinOf,
-  repositoryOf,
-  stackOf,
-} from "./twins.ts";
+import { baseName, programIn, stackOf, twinKeyOf } from "./twins.ts";
 
 export interface OtherWriter {
   readonly other: Service;
@@ -43,32 +33,30 @@ export interface WriterFacts {
   /** The other is an orphan of the `same` files, or of `unknown` ones. */
   readonly origin: "same" | "unknown" | "other";
   readonly isNew: boolean;
-  /** They have the same program, image name or target. */
-  readonly isSimilar: boolean;
-  /** They have the same program and command. */
-  readonly isAlike: boolean;
-  /** See `isTwinOf`. */
+  /** They have the same program, or mount the storage at the same path. */
+  readonly takesItsPlace: boolean;
+  /** They are twins (twins.ts), and the other is the storage's only writer among its tasks. */
   readonly isTwin: boolean;
   /** A third service with the other's program has been writing the storage beside it. A sidecar is none. */
   readonly hasCompany: boolean;
 }
 
 /**
- * |   | the other writer                      | this service       | sign      |
- * |---|---------------------------------------|--------------------|-----------|
- * | A | is as in B or C, but has company      |                    | `orphan`  |
- * | B | is an orphan of the same files        | is new and similar | `renamed` |
- * | C | is an orphan of same or unknown files | is alike           | `renamed` |
- * | D | is an orphan of the same files        | is new             | `orphan`  |
- * | E | is an orphan of unknown files         | is new and similar | `orphan`  |
- * | F | is any service                        | is its twin        | `twin`    |
+ * |   | the other writer                      | this service                | sign      |
+ * |---|---------------------------------------|-----------------------------|-----------|
+ * | A | is as in B or C, but has company      |                             | `orphan`  |
+ * | B | is an orphan of the same files        | is new, and takes its place | `renamed` |
+ * | C | is an orphan of same or unknown files | is its twin                 | `renamed` |
+ * | D | is an orphan of the same files        | is new                      | `orphan`  |
+ * | E | is an orphan of unknown files         | is new, and takes its place | `orphan`  |
+ * | F | is any service                        | is its twin                 | `twin`    |
  */
 export function decideWriter(facts: WriterFacts): OtherWriter["sign"] | undefined {
-  const { origin, isNew, isSimilar, isAlike, isTwin, hasCompany } = facts;
+  const { origin, isNew, takesItsPlace, isTwin, hasCompany } = facts;
   const isReplaced = origin === "same" && isNew;
-  if ((isReplaced && isSimilar) || (origin !== "other" && isAlike))
+  if ((isReplaced && takesItsPlace) || (origin !== "other" && isTwin))
     return hasCompany ? "orphan" : "renamed";
-  if (isReplaced || (origin === "unknown" && isNew && isSimilar)) return "orphan";
+  if (isReplaced || (origin === "unknown" && isNew && takesItsPlace)) return "orphan";
   return isTwin ? "twin" : undefined;
 }
 
@@ -93,18 +81,15 @@ export function otherWriterOf(
     const theirs = alsoWritten(tx, service, storage, other);
     if (theirs === undefined) return [];
     const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
-    // The files define both.
-    if (files !== undefined && !isOrphan && stackOf(other.spec) === stackOf(spec)) return [];
-    const isSameProgram = programIn(service) === programIn(other);
+    // The files define both, or one request has created both.
+    const cameTogether = files !== undefined || other.meta.createdMs === service.meta.createdMs;
+    if (cameTogether && !isOrphan && stackOf(spec) && stackOf(other.spec) === stackOf(spec))
+      return [];
     const sign = decideWriter({
       origin: isOrphan ? originOf(other, files?.names ?? []) : "other",
       isNew: before === undefined,
-      isSimilar:
-        isSameProgram ||
-        theirs.target === storage.target ||
-        imageNameOf(spec) === imageNameOf(other.spec),
-      isAlike: isSameProgram && isSame(commandOf(spec), commandOf(other.spec)),
-      isTwin: isTwinOf({ spec, storage }, { spec: other.spec, storage: theirs }),
+      takesItsPlace: programIn(service) === programIn(other) || theirs.target === storage.target,
+      isTwin: twinKeyOf(service) === twinKeyOf(other) && hasOneWriter(other, theirs),
       hasCompany: services.some(
         (third) =>
           third.id !== other.id && programIn(third) === programIn(other) && hasWritten(third),
@@ -115,26 +100,21 @@ export function otherWriterOf(
   return found.find(({ sign }) => sign === "renamed") ?? found[0];
 }
 
-/** Finds the services that write one storage with the same image and command, for the status. */
+/** Finds the twins that write one storage, for the status. */
 export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
   const writers = [...tx.all("service")]
     .filter((service) => writtenBy(service).length > 0 && isWriter(tx, service))
     .flatMap((service) => writtenBy(service).map((storage) => ({ service, storage })));
   const groups = Map.groupBy(
     writers,
-    ({ service, storage }) =>
-      `${storage.device ?? storage.name} ${imageAndCommandOf(service.spec)}`,
+    ({ service, storage }) => `${storage.device ?? storage.name} ${twinKeyOf(service)}`,
   );
   return [...groups.values()].flatMap((group) => {
     const twins = group.filter(({ service, storage }) =>
       group.some(({ service: other }) => {
         const theirs = !isInOneFile(service, other) && alsoWritten(tx, service, storage, other);
         if (!theirs || isAwaiting(tx, service) || isAwaiting(tx, other)) return false;
-        const [own, its] = [
-          { spec: service.spec, storage },
-          { spec: other.spec, storage: theirs },
-        ];
-        return isTwinOf(own, its) || isTwinOf(its, own);
+        return hasOneWriter(service, storage) || hasOneWriter(other, theirs);
       }),
     );
     const [first] = twins;
@@ -144,6 +124,11 @@ export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
     const services = [...names].sort(compareNames);
     return { storage: titleOf(first.storage.name), services, ...(owner && { owner }) };
   });
+}
+
+/** Tasks that share their storage with each other can take one more writer. */
+function hasOneWriter({ spec }: Service, { name, local }: Storage): boolean {
+  return hasOneUser(spec, local ?? { name, perSlot: false, writes: true });
 }
 
 /** Returns the other service's mount, if its tasks may write the service's storage too. */
@@ -168,7 +153,7 @@ function isWriter(tx: ReadTx, service: Service): boolean {
   return !allowsSeveralWriters(service.spec) && hasOwnData(service) && mayWrite(tx, service);
 }
 
-/** True if the service may be waiting for an older twin, and so writes nothing. */
+/** For 0.7.0: true if the service may be waiting for an older twin, and so writes nothing. */
 export function isAwaiting(tx: ReadTx, service: Service): boolean {
   const hasRecord = ownRecords(tx, service).some(({ state }) => state === "awaiting");
   return hasRecord && !tx.by("task", "service", service.id).some(isOnNode);
@@ -210,15 +195,4 @@ function originOf({ files = [] }: Service, names: readonly string[]): "same" | "
   if (files.every((file) => names.includes(file))) return "same";
   const given = names.map(baseName);
   return files.some((file) => given.includes(baseName(file))) ? "unknown" : "other";
-}
-
-/** Compose names a built image after its service, so a rename changes that too. */
-export function programOf(image: string, service = ""): string {
-  const plain = (text: string): string => text.toLowerCase().replaceAll("_", "-");
-  const repository = repositoryOf(image);
-  return plain(baseName(repository)) === plain(service) ? "" : repository;
-}
-
-export function programIn({ spec }: Service): string {
-  return programOf(imageOf(spec), spec.Name);
 }

@@ -27,7 +27,7 @@ function writersNotice({ twinWriters }: ProblemList): ShownNotice | undefined {
   if (!twinWriters?.length) return undefined;
   const facts = twinWriters.map(
     ({ storage, services }) =>
-      `${fewOf(services).join(", ")} write the ${storage} with the same image and command.`,
+      `${fewOf(services).join(", ")} write the ${storage} with the same program.`,
   );
   const advice =
     "Two writers destroy the data of most databases. After a rename, remove the old service " +

@@ -199,7 +199,7 @@ export function withAlternatives(next: NextStep): NextStep {
   return { ...next, ...advice, alternatives };
 }
 
-/** Services that write one storage with the same image and command, as after a rename. */
+/** Services that write one storage and run the same database or differ only by name, as after a rename. */
 export interface TwinWriters {
   /** Like "volume shop_data". */
   readonly storage: string;

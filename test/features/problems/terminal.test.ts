@@ -137,7 +137,7 @@ test("skep status names two services that write one volume, and lists no problem
   const text = await status();
   expect(text).toMatch(/^! Several services write the same data in cluster/);
   expect(text).toContain(
-    "  Writers:  shop_db, shop_pg write the volume data with the same image and command.",
+    "  Writers:  shop_db, shop_pg write the volume data with the same program.",
   );
   await cluster.scale(NAME, 0);
   await cluster.run(4);

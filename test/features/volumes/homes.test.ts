@@ -178,6 +178,7 @@ describe("a task waits for its home", () => {
       async (cluster, home) => {
         cluster.machine(home).endAll(255);
         await cluster.run(1);
+        cluster.isJudged = false;
         await cluster.update("db", on("d"));
       },
     ],
@@ -281,6 +282,7 @@ describe("a task waits for its home", () => {
     await cluster.create("one", mounting(["x"], on("a")));
     await cluster.create("two", mounting(["y"], on("b")));
     await cluster.run();
+    cluster.isJudged = false;
     await cluster.create("both", mounting(["x", "y"]));
     await cluster.run();
     expect(cluster.reasonOf("both")).toContain("different homes: x on host-a, y on host-b");

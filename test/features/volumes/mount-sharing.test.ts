@@ -58,7 +58,7 @@ describe("a rename", () => {
     expect(refused).toContain("old_db writes the volume data too");
   });
 
-  const TWIN = /writes the volume data too, and seems to be the same program/;
+  const TWIN = /writes the volume data too, and the two differ only by their names/;
   const [db, other] = [app("db", ["data:/db"]), { Args: ["backup"] }];
   test.each([
     ["the label shared", { Labels: { "skep.volume": "shared" } }, {}, /^$/],
@@ -114,7 +114,7 @@ describe("the notice of two writers", () => {
   ])("lasts from a rename with %s until the prune", async (_name, one, storage) => {
     const shop = await openShop();
     await shop.up([app("db", [one])]);
-    const renamed = [app("pg", [one], { Image: "pg:2" })];
+    const renamed = [app("pg", [one])];
     await shop.up(renamed, ACCEPTED);
     const services = ["shop_db", "shop_pg"];
     expect(shop.cluster.store.view(twinWritersOf)).toEqual([{ storage, services }]);

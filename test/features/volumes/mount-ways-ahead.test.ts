@@ -1,6 +1,8 @@
 /** Every client is refused a harmful change of mounts, and the way ahead that it is told works. */
 import { describe, expect, test } from "vitest";
+import { newRecord } from "../../../manager/volumes/mounts/records.ts";
 import { twinWritersOf } from "../../../manager/volumes/mounts/writers.ts";
+import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { app, mount, nfs, openShop } from "./shop.ts";
 
 const STACK = "com.docker.stack.namespace";
@@ -98,8 +100,9 @@ describe.each(Object.entries(CLIENTS))("through %s", (_client, deploy) => {
     expect(await deploy(shop, [next])).toBe("");
   });
 
-  test("one file shares a volume between two alike services, also after a scaling to 0", async () => {
-    const shop = await shopWith(app("web", ["up:/up"]), app("worker", ["up:/up"]));
+  test("one file shares a volume between two commands of one image, also after a scaling to 0", async () => {
+    const worker = app("worker", ["up:/up"], { Args: ["work"] });
+    const shop = await shopWith(app("web", ["up:/up"]), worker);
     for (const replicas of [0, 1]) {
       await shop.cluster.scale("shop_worker", replicas);
       await shop.cluster.run(4);
@@ -132,14 +135,66 @@ test("a rollback passes once the newer volume is left", async () => {
   expect((await shop.rollBack()).refused).toBe("");
 });
 
-describe("a service that the docker CLI renames", () => {
-  const sidecar = (one) => app("backup", [one], { Image: "restic" });
+const sidecar = (one) => app("backup", [one], { Image: "restic" });
 
-  async function renamedShop(one = "data:/db", [first, second] = [{}, {}]) {
+function withContainer(spec, fields) {
+  const ContainerSpec = { ...spec.TaskTemplate.ContainerSpec, ...fields };
+  return { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } };
+}
+
+describe("a second writer that the docker CLI adds to a stack", () => {
+  const pair = ([first, second], one = "data:/db") => [
+    withContainer(app("db", [one]), first),
+    withContainer(app("pg", [one]), second),
+  ];
+  const POSTGRES = { Image: "postgres:17" };
+
+  test.each([
+    ["other variables", [{ Env: ["QUEUE=a"] }, { Env: ["QUEUE=b"] }]],
+    ["another command", [{}, { Args: ["work"] }]],
+    ["another image", [{}, { Image: "restic" }]],
+    ["a database's client", [POSTGRES, { ...POSTGRES, Args: ["pg_dump", "-U", "postgres"] }]],
+  ])("starts with %s", async (_name, containers) => {
     const shop = await openShop();
-    await dockerDeploy(shop, [app("db", [one], first), sidecar(one)]);
-    await dockerDeploy(shop, [app("pg", [one], second), sidecar(one)]);
-    expect(shop.cluster.nodesOf("shop_pg")).toEqual([]);
+    await dockerDeploy(shop, pair(containers).slice(0, 1));
+    await dockerDeploy(shop, pair(containers));
+    expect(shop.cluster.nodeOf("shop_pg")).toBe(shop.cluster.nodeOf("shop_db"));
+    expect(shop.cluster.store.view(twinWritersOf)).toEqual([]);
+  });
+
+  test.each([
+    ["only its name", [{}, {}], "data:/db"],
+    ["only its name, on a folder", [{}, {}], "/srv/pg:/db"],
+    ["only its name, on a share", [{}, {}], mount("data:/db", nfs(":/a"))],
+    ["the order of its variables", [{ Env: ["A=1", "B=2"] }, { Env: ["B=2", "A=1"] }]],
+    ["the digest of its tag", [{}, { Image: `pg:1@sha256:${"1".repeat(64)}` }]],
+    ["a database's publisher and flags", [POSTGRES, { Image: "postgis/postgis", Args: ["-F"] }]],
+    ["a database's shell", [POSTGRES, { ...POSTGRES, Args: ["sh", "-c", "exec postgres -F"] }]],
+    ["a queue's variables", [{ Image: "rabbitmq:3" }, { Image: "rabbitmq:4", Env: ["A=1"] }]],
+  ])("is refused while the first stays, if it differs by %s", async (_name, containers, one) => {
+    const [shop, [db, pg]] = [await openShop(), pair(containers, one)];
+    await dockerDeploy(shop, [db]);
+    await expect(dockerDeploy(shop, [pg])).rejects.toThrow(/Two writers.*--prune.*=shared/);
+    await shop.cluster.remove("shop_db");
+    await dockerDeploy(shop, [pg]);
+    expect(shop.cluster.nodesOf("shop_pg")).toHaveLength(1);
+  });
+});
+
+describe("a renamed service that 0.7.0 has accepted to wait", () => {
+  async function renamedShop(one = "data:/db", second = {}) {
+    const shop = await openShop();
+    const { cluster } = shop;
+    await dockerDeploy(shop, [app("db", [one]), sidecar(one)]);
+    cluster.isJudged = false;
+    await cluster.create("shop_pg", { ...app("pg", [one], second), Labels: { [STACK]: "shop" } });
+    await cluster.store.update((tx) => {
+      const [service] = tx.by("service", "name", "shop_pg");
+      tx.create("mountRecord", newRecord(service, writtenBy(service)[0], { state: "awaiting" }));
+    });
+    cluster.isJudged = true;
+    await cluster.run();
+    expect(cluster.nodesOf("shop_pg")).toEqual([]);
     return shop;
   }
 
@@ -159,19 +214,20 @@ describe("a service that the docker CLI renames", () => {
     expect([cluster.nodesOf("shop_db"), cluster.nodesOf("shop_pg").length]).toEqual([[], 1]);
   });
 
-  test("waits if it is the same database with other flags and another publisher", async () => {
-    const tuned = { Image: "postgis/postgis:17", Args: ["postgres", "-c", "work_mem=1GB"] };
-    await renamedShop("data:/db", [{ Image: "postgres:17" }, tuned]);
+  test("with another command waits until it is deployed again", async () => {
+    const shop = await renamedShop("data:/db", { Args: ["work"] });
+    await dockerDeploy(shop, [app("pg", ["data:/db"], { Args: ["work"] })]);
+    await shop.cluster.run();
+    expect([shop.cluster.nodesOf("shop_pg").length, shop.records()]).toEqual([1, 0]);
   });
 
-  test("waits on through deploys of both names, a second rename and a new leader", async () => {
+  test("waits on through deploys of both names and a new leader", async () => {
     const shop = await renamedShop();
-    for (const name of ["sql", "pg", "db"])
+    for (const name of ["db", "pg"])
       await dockerDeploy(shop, [app(name, ["data:/db"], { Image: "pg:2" })]);
     shop.cluster.failOver();
     await shop.cluster.run();
-    const running = () =>
-      ["db", "pg", "sql"].filter((one) => shop.cluster.nodesOf(`shop_${one}`)[0]);
+    const running = () => ["db", "pg"].filter((one) => shop.cluster.nodesOf(`shop_${one}`)[0]);
     expect(running()).toEqual(["db"]);
     await shop.cluster.remove("shop_db");
     await shop.cluster.run();
@@ -200,16 +256,6 @@ describe("a service that the docker CLI renames", () => {
     const shop = await renamedShop();
     await dockerDeploy(shop, [app("pg", ["data:/db"], { Labels: { "skep.volume": "shared" } })]);
     expect([shop.cluster.nodesOf("shop_pg").length, shop.records()]).toEqual([1, 0]);
-  });
-
-  test("is not seen in a database's client, or in another program", async () => {
-    const shop = await openShop();
-    const db = app("db", ["data:/db"], { Image: "postgres" });
-    await dockerDeploy(shop, [db]);
-    const dump = app("dump", ["data:/db"], { Image: "postgres", Args: ["pg_dump"] });
-    await dockerDeploy(shop, [db, dump, sidecar("data:/db")]);
-    const nodes = ["dump", "backup"].flatMap((one) => shop.cluster.nodesOf(`shop_${one}`));
-    expect(nodes).toHaveLength(2);
   });
 });
 

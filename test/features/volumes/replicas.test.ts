@@ -118,13 +118,13 @@ describe("a second writer", () => {
     expect(await shop.up(web(2))).toMatch(ONE_WRITER);
   });
 
-  test("is refused in a rollback, which shares once the label allows it", async () => {
+  test("of a database is refused in a rollback, which shares once the label allows it", async () => {
     const shop = await open();
-    await shop.up(web(2));
-    await shop.up(web(1));
+    await shop.up(web(2, { Image: "postgres" }));
+    await shop.up(web(1, { Image: "postgres" }));
     expect((await shop.rollBack("refuse")).refused).toMatch(ONE_WRITER);
     await expect(shop.rollBackService()).rejects.toThrow(ONE_WRITER);
-    await shop.up(web(2, { Labels: SHARED }));
+    await shop.up(web(2, { Image: "postgres", Labels: SHARED }));
     await shop.scale(1);
     await shop.rollBackService();
     expect(shop.nodes()).toEqual(shop.atHome(2));

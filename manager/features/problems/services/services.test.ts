@@ -314,6 +314,7 @@ describe("a failed update", () => {
     await cluster.add("other", mounting(["y"], on("b")));
     await cluster.remove("other");
     await cluster.add("web", mounting(["x"], on("d")));
+    cluster.isJudged = false;
     await cluster.update("web", mounting(["x", "y"], on("d")));
     await cluster.run(40);
     const cause = expect.stringContaining("different homes");

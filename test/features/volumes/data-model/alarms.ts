@@ -26,7 +26,10 @@ export function isAtRest(cluster: DataCluster): boolean {
     for (const { id, spec } of tx.all("service")) {
       const current = tx.by("task", "service", id).filter((task) => {
         const { TaskTemplate } = tx.get("specRevision", specRevisionId(id, task.specVersion)).spec;
-        const isCurrent = isSameSpec({ TaskTemplate }, { TaskTemplate: spec.TaskTemplate });
+        // A new constraint that the task's node meets replaces no task.
+        const { Placement } = spec.TaskTemplate;
+        const own = { TaskTemplate: { ...TaskTemplate, Placement } };
+        const isCurrent = isSameSpec(own, { TaskTemplate: { ...spec.TaskTemplate, Placement } });
         return isCurrent && isWanted(task) && task.status.state === "running";
       });
       if (current.length === 0 || current.length !== spec.Mode.Replicated?.Replicas) return false;

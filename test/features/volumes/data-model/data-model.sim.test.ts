@@ -110,7 +110,7 @@ test.each([
   "up-laptop: election away 3 0, source home 2 8",
   "docker-volume: source home 1",
   "docker-path: source",
-  "docker-path: rename-service, rename-source",
+  "docker-path: rename-service",
   "docker-image: source c 1",
   "service-path: source",
   // An image with its VOLUME elsewhere.
@@ -123,6 +123,7 @@ test.each([
   "up-image: rename-service c 1",
   "up-image: stop, run away 0 1.5, rename-service",
   "docker-image: rename-service c 1",
+  "docker-volume: rename-service",
 ])("the last step of %s is refused, and leaves no problem", async (text) => {
   expect(await playProject(text)).toEqual({ refusals: 1, problems: [] });
 });
@@ -133,8 +134,8 @@ test.each([
   "up-plain: shared, replicas, off b, jump, on, replicas",
   "up-folder: down, checkout, yes, up",
   "up-after-compose: use b, up",
-  "docker-volume: rename-service, up",
-  "docker-path: rename-service, up",
+  "docker-volume: rename-service home 1, up",
+  "docker-path: rename-service home 1, up",
   "docker-path: off home 0 30, up, on",
   "docker-image: crash, update, off home 0 30, up, on",
   "service-image: crash, down, up, client, up",

@@ -21,7 +21,7 @@ const PROJECT_LENGTH = { minLength: 15, maxLength: 30 };
 /** Actions that make sense together. A seed takes a few of these, so that they meet often. */
 const THEMES: Themes = [
   ["deploy", "update", "rollback", "scale", "stack-rm"],
-  ["move", "cancel", "drain"],
+  ["move", "cancel", "drain", "exclude"],
   ["backup", "backup", "restore", "restore"],
   ["forget", "discard", "discard-copy"],
   ["use", "use-copy", "rm", "scale"],

@@ -12,6 +12,7 @@ export const INVARIANTS = [
   "alarms",
   "consent",
   "refusals",
+  "done",
 ] as const;
 export type Invariant = (typeof INVARIANTS)[number];
 

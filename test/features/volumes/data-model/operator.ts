@@ -56,6 +56,8 @@ export class Operator {
   readonly cluster: DataCluster;
   readonly terminal: Terminal;
   readonly setup: Setup;
+  /** True once a fault has taken data, or has made them doubtful. See done.ts. */
+  isDisturbed = false;
 
   constructor(cluster: DataCluster, setup: Setup) {
     this.cluster = cluster;

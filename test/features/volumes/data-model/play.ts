@@ -33,7 +33,9 @@ export interface PlayOptions {
 /** `starts` and `advice` go by a volume's name, which a project's edits change. */
 function invariantsOf({ setup }: Sequence, wanted: readonly Invariant[]): readonly Invariant[] {
   const ofVolume = (invariant: Invariant): boolean => ["starts", "advice"].includes(invariant);
-  return wanted.filter((one) => one === "writes" || ofVolume(one) === setup in SETUPS);
+  return wanted.filter(
+    (one) => ["writes", "done"].includes(one) || ofVolume(one) === setup in SETUPS,
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 /** What an operator, a fault or the clock may do next. A step that does not apply does nothing. */
 import { followAdvice } from "./advice.ts";
 import type { ClusterBackup } from "./data-cluster.ts";
+import { DISTURBING, promiseOf } from "./done.ts";
 import { EDITED } from "./edits/file.ts";
 import { EDIT_ACTIONS } from "./edits/steps.ts";
 import type { Host } from "./host.ts";
@@ -52,6 +53,17 @@ export const ACTIONS = {
     operator.type(`skep ${pick([`stack rollback ${STACK}`, `service rollback ${SERVICE}`])} -d`),
   scale: ({ operator, pick }) => operator.type(`skep service scale -d ${SERVICE}=${pick([0, 1])}`),
   "stack-rm": ({ operator }) => operator.type(`skep stack rm ${STACK}`),
+  /** Keeps the service off the host for a while. */
+  exclude: async ({ operator, host }) => {
+    if (operator.setup === "swarm") return;
+    const update = (flag: string) =>
+      operator.type(`skep service update -d ${flag} node.hostname!=${host.name} ${SERVICE}`);
+    const requireDone = promiseOf(operator, () => host.machine.running.length === 0);
+    if ((await update("--constraint-add")).exitCode !== 0) return;
+    await operator.sleep(CALM_SECONDS);
+    await requireDone();
+    await update("--constraint-rm");
+  },
   drain: ({ operator, host, pick }) => {
     if (host === operator.cluster.manager) return;
     const state = pick(["drain", "active"]);
@@ -99,7 +111,15 @@ export const ACTIONS = {
   prune: ({ operator, host }) => {
     if (!host.isOn) return;
     operator.transcript.push(`${host.name}$ docker volume prune -af`);
-    host.machine.prune((name) => operator.volumes.includes(name));
+    const { cluster, volumes } = operator;
+    const current = volumes.filter((name) => host.machine.folderOf(name)?.hasServed);
+    const hasService = cluster.store.view((tx) => tx.count("service")) > 0;
+    host.machine.prune((name) => volumes.includes(name));
+    for (const name of current.filter((one) => !host.machine.folderOf(one))) {
+      // A service that has the volume waits for it. Otherwise the next one starts afresh.
+      if (hasService || host.isCutOff) operator.isDisturbed = true;
+      if (!hasService) cluster.ledger.allowStart(name, new Set());
+    }
   },
   "docker-run": ({ operator, host, volume, pick }) => {
     if (!host.isOn || host.machine.others.has("visitor")) return;
@@ -263,10 +283,13 @@ export async function take(
   const pick = (choices) => choices[variant % choices.length];
   const volume = operator.volumes[(variant >> 2) % operator.volumes.length] as string;
   const host = hostAt(operator, place, volume);
+  const requireDone = promiseOf(operator);
   await actionsOf(operator.setup)[action]({ ...scene, scene, host, volume, pick });
   const hasActed = operator.transcript.slice(lines).some((line) => !/# exit [1-3]:/.test(line));
   if (!hasActed) return false;
+  operator.isDisturbed ||= DISTURBING.includes(action);
   await operator.sleep(seconds);
+  if (seconds >= CALM_SECONDS || operator.setup in EDITED) await requireDone();
   await operator.afterStep(seconds >= CALM_SECONDS);
   return true;
 }

@@ -98,19 +98,15 @@ export const REFUSALS: Sequences = {
       await ok(CLIENTS.skep(stage, "asked", file("pg"), "--prune"));
       await rows("asked_pg");
 
-      await ok(CLIENTS.docker(stage, "waits", file("db")));
-      await stage.sql("waits_db", "insert into written values (1)");
-      await ok(CLIENTS.docker(stage, "waits", file("pg")));
-      const status = await eventually("the status says why it waits", 2 * SOON_MS, async () => {
-        const { code, stdout } = await stage.skep("status");
-        return code !== 0 && stdout.replace(/\s+/g, " ");
-      });
-      assert.match(status, /waits for the end of the service waits_db.*skep service rm waits_db/);
-      assert.deepEqual(await stage.containers("waits_pg"), []);
-      await stage.sql("waits_db", "insert into written values (2)");
-      await ok(CLIENTS.docker(stage, "waits", file("pg"), "--prune"));
-      assert.equal(await rows("waits_pg"), "2");
-      assert.deepEqual(await stage.containers("waits_db"), []);
+      await ok(CLIENTS.docker(stage, "docker", file("db")));
+      await stage.sql("docker_db", "insert into written values (1)");
+      const refusal = await refused(CLIENTS.docker(stage, "docker", file("pg")));
+      assert.match(refusal, /--prune.*skep service rm docker_db/);
+      assert.deepEqual(await stage.containers("docker_pg"), []);
+      await stage.sql("docker_db", "insert into written values (2)");
+      await ok(CLIENTS.docker(stage, "docker", file("pg"), "--prune"));
+      assert.equal(await rows("docker_pg"), "2");
+      assert.deepEqual(await stage.containers("docker_db"), []);
       await isGreen(stage);
     },
   },
@@ -136,10 +132,11 @@ export const REFUSALS: Sequences = {
   },
 
   "shared-on-purpose": {
-    title: "one file may give a volume to two alike services",
+    title: "one file may give a volume to two services with one image and command",
     async play(stage) {
       const writer = { ...IDLE, volumes: ["data:/data"] };
-      const file = { services: { web: writer, worker: writer }, volumes: { data: {} } };
+      const worker = { ...writer, environment: ["ROLE=worker"] };
+      const file = { services: { web: writer, worker }, volumes: { data: {} } };
       for (const [client, deploy] of Object.entries(CLIENTS)) {
         await ok(deploy(stage, `both-${client}`, file));
         await stage.exec(`both-${client}_web`, "touch /data/row");

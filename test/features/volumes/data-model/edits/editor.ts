@@ -31,7 +31,7 @@ interface EditOptions {
 const GUARDED = questionError([], []).message;
 /** A node's second look, and the next list of problems, come within this time. */
 const WATCH_SECONDS = 8;
-const DIFFERENT_HOMES = /different homes: (.+?)\. .*`(skep volume move [^`]+)`/;
+const APART = /could not start: (.+?), and a task runs on one node.*?`(skep volume move [^`]+)`/;
 
 export class Editor extends Operator {
   readonly whereabouts: Whereabouts;
@@ -140,7 +140,6 @@ export class Editor extends Operator {
     if (isDown) await this.type(`skep down --yes --timeout 20s -p ${STACK}`);
     const filled = [...ledger.copies].filter(({ writes }) => writes.size > 0);
     const old = whereabouts.containers;
-    const volumes = cluster.hosts.flatMap(({ machine }) => [...machine.engineVolumes.keys()]);
 
     const first = await this.#deploy(next, options);
     const isGuarded = first.exitCode !== 0 && first.text.includes(GUARDED);
@@ -152,7 +151,6 @@ export class Editor extends Operator {
       this.write(running.filter(({ taskId }) => old.some((one) => one.taskId === taskId)));
     }
     if (circumstances.delete("new-leader")) cluster.failOver();
-    await this.#joinHomes(volumes, isDown);
     await this.#rest();
 
     // The first service then arrives alone, and the leader can't know that the other will follow.
@@ -196,25 +194,16 @@ export class Editor extends Operator {
     return has.includes(folder) || (had.includes(folder) && has.some((one) => had.includes(one)));
   }
 
-  /**
-   * A task can't start with volumes that were on different nodes already. The operator runs the move
-   * that the problem names, and resumes the update if that has paused meanwhile.
-   */
-  async #joinHomes(earlierVolumes: readonly string[], isDown: boolean): Promise<void> {
-    const { cluster } = this;
-    const findProblem = () =>
-      cluster.problems.list().problems.find(({ cause }) => DIFFERENT_HOMES.test(cause));
-    await this.#awaitStart(() => isAtRest(cluster) || findProblem() !== undefined);
-    const problem = findProblem();
-    if (problem === undefined) return;
-    const [, places, move] = DIFFERENT_HOMES.exec(problem.cause);
-    if (!places.split(", ").every((place) => earlierVolumes.includes(place.split(" ")[0]))) return;
-    const [{ id, name }] = problem.services;
-    if (!isDown && !cluster.hosts.some(({ machine }) => machine.running.includes(name)))
-      cluster.ledger.violate("consent", "an update that can't start stops a task", problem.cause);
-    await this.type(move);
-    const { updateStatus } = cluster.store.view((tx) => tx.get("service", id));
-    if (updateStatus?.state === "paused") await this.type(`skep update resume ${name}`);
+  /** A task can't start with volumes on different nodes, so the operator first runs the advised move. */
+  async #deploy(file: File, options: EditOptions = {}): Promise<Outcome> {
+    const { hosts, ledger } = this.cluster;
+    const outcome = await this.#send(file, options);
+    const [, places, move] = APART.exec(outcome.text) ?? [];
+    if (move === undefined) return outcome;
+    const names = places.match(/(?<=the volume )\S+/g);
+    if (hosts.some(({ machine }) => names.every((name) => machine.folderOf(name)?.hasServed)))
+      ledger.violate("refusals", "volumes on one node are said to be apart", outcome.text);
+    return (await this.type(move)).exitCode === 0 ? this.#deploy(file, options) : outcome;
   }
 
   /** A client that sends its services one by one may be refused once for each. */
@@ -261,7 +250,7 @@ export class Editor extends Operator {
     }
   }
 
-  async #deploy(file: File, options: EditOptions = {}): Promise<Outcome> {
+  async #send(file: File, options: EditOptions): Promise<Outcome> {
     const folder = this.#checkouts.folderOf(EDITED[this.setup].checkout);
     await this.#checkOut(file, folder);
     this.file = file;
