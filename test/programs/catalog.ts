@@ -119,6 +119,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/volumes/sequences/scenario.ts",
       "plays commands in orders that could lose data, also days apart",
     ],
+    "like-swarm": [
+      "features/volumes/like-swarm/scenario.ts",
+      "plays ordinary sequences of the docker CLI on Skep and on Docker's own Swarm, and compares their ends",
+    ],
     "data-model": [
       "features/volumes/data-model/scenario.ts",
       "plays random commands and faults on simulated disks, and checks for lost data and false alarms",

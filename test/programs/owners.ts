@@ -207,7 +207,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   volumes: {
     onHosts: "the task waits for a home that reboots",
-    scenarios: ["entrusted", "sequences", "data-model"],
+    scenarios: ["entrusted", "sequences", "like-swarm", "data-model"],
     paths: VOLUMES,
     tests: [...e2e("volumes", "entrusted"), ...sim("entrusted")],
   },
