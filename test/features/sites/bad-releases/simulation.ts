@@ -28,7 +28,7 @@ function spells(rng: Rng, everyS, draw) {
 }
 
 /** Nothing here depends on the version, except errors in the first moment of a cold task. */
-export function drawSite(rng: Rng, order) {
+function drawSite(rng: Rng, order) {
   const some = (share) => rng.fraction() < share;
   const harm = (lasts) => ({ lasts, share: between(rng, 0.3, 1), hitsRoot: some(0.5) });
   const bursts = some(0.4) ? spells(rng, 60, () => harm(between(rng, 0.2, 3))) : [];
@@ -87,7 +87,7 @@ function ownRequests(rng: Rng, site, second, rounds, versions) {
 }
 
 /** Returns whether the update has failed, and when it has ended. */
-export function play(rng: Rng, site) {
+function play(rng: Rng, site) {
   const { order, replicas } = site;
   const before = new Series(600_000);
   for (let second = -HISTORY_S; second < 0; second++)
