@@ -986,6 +986,8 @@ export namespace skep {
 
             ranImages: skep.v1.RanImage.$Properties[];
 
+            privatePorts: string[];
+
             static encode(message: skep.v1.Service.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Service & skep.v1.Service.$Shape;
@@ -1062,6 +1064,8 @@ export namespace skep {
                 fileReplicas?: (number|null);
 
                 ranImages?: (skep.v1.RanImage.$Properties[]|null);
+
+                privatePorts?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -5348,6 +5352,10 @@ export namespace skep {
 
             sparedNodeIds: string[];
 
+            isConfined: boolean;
+
+            openHosts: string[];
+
             static encode(message: skep.v1.Preview.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Preview & skep.v1.Preview.$Shape;
@@ -5370,6 +5378,10 @@ export namespace skep {
                 isReset?: (boolean|null);
 
                 sparedNodeIds?: (string[]|null);
+
+                isConfined?: (boolean|null);
+
+                openHosts?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -5436,6 +5448,8 @@ export namespace skep {
 
             sharedVariables: string[];
 
+            openHosts: string[];
+
             static encode(message: skep.v1.PreviewSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PreviewSettings & skep.v1.PreviewSettings.$Shape;
@@ -5462,6 +5476,8 @@ export namespace skep {
                 grants?: (string[]|null);
 
                 sharedVariables?: (string[]|null);
+
+                openHosts?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -8894,6 +8910,8 @@ export namespace skep {
 
             followsOtherNode: boolean;
 
+            isConfined: boolean;
+
             static encode(message: skep.v1.AssignedTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
@@ -8912,6 +8930,8 @@ export namespace skep {
                 checksEarly?: (boolean|null);
 
                 followsOtherNode?: (boolean|null);
+
+                isConfined?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -9102,6 +9122,8 @@ export namespace skep {
 
             knownWireguardKey: Uint8Array;
 
+            privatePorts?: (skep.v1.PrivatePorts.$Properties|null);
+
             static encode(message: skep.v1.NetworkState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkState & skep.v1.NetworkState.$Shape;
@@ -9137,10 +9159,44 @@ export namespace skep {
 
                 knownWireguardKey?: (Uint8Array|null);
 
+                privatePorts?: (skep.v1.PrivatePorts.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.NetworkState.$Properties;
+        }
+
+        interface IPrivatePorts extends skep.v1.PrivatePorts.$Properties {
+        }
+
+        class PrivatePorts {
+
+            constructor(properties?: skep.v1.PrivatePorts.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            ports: skep.v1.PortConfig.$Properties[];
+
+            nodes: string[];
+
+            static encode(message: skep.v1.PrivatePorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PrivatePorts & skep.v1.PrivatePorts.$Shape;
+        }
+
+        namespace PrivatePorts {
+
+            interface $Properties {
+
+                ports?: (skep.v1.PortConfig.$Properties[]|null);
+
+                nodes?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.PrivatePorts.$Properties;
         }
 
         interface INetworkAck extends skep.v1.NetworkAck.$Properties {
@@ -9406,6 +9462,8 @@ export namespace skep {
 
             standsIn: boolean;
 
+            confinement?: (skep.v1.Confinement.$Properties|null);
+
             static encode(message: skep.v1.NetworkMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
@@ -9457,10 +9515,44 @@ export namespace skep {
 
                 standsIn?: (boolean|null);
 
+                confinement?: (skep.v1.Confinement.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.NetworkMember.$Properties;
+        }
+
+        interface IConfinement extends skep.v1.Confinement.$Properties {
+        }
+
+        class Confinement {
+
+            constructor(properties?: skep.v1.Confinement.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            previewId: string;
+
+            openHosts: string[];
+
+            static encode(message: skep.v1.Confinement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Confinement & skep.v1.Confinement.$Shape;
+        }
+
+        namespace Confinement {
+
+            interface $Properties {
+
+                previewId?: (string|null);
+
+                openHosts?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Confinement.$Properties;
         }
 
         interface INetworkService extends skep.v1.NetworkService.$Properties {

@@ -2799,6 +2799,7 @@ export const skep = $root.skep = (() => {
                 this.imageVolumes = [];
                 this.confined = [];
                 this.ranImages = [];
+                this.privatePorts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -2872,6 +2873,8 @@ export const skep = $root.skep = (() => {
             Service.prototype.fileReplicas = null;
 
             Service.prototype.ranImages = $util.emptyArray;
+
+            Service.prototype.privatePorts = $util.emptyArray;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -2974,6 +2977,9 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 95, wireType 2 =*/762).string(message.confined[i]);
                 if (message.fileReplicas != null && $Object.hasOwnProperty.call(message, "fileReplicas"))
                     writer.uint32(/* id 96, wireType 0 =*/768).uint64(message.fileReplicas);
+                if (message.privatePorts != null && message.privatePorts.length)
+                    for (let i = 0; i < message.privatePorts.length; ++i)
+                        writer.uint32(/* id 110, wireType 2 =*/882).string(message.privatePorts[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3283,6 +3289,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.ranImages && message.ranImages.length))
                                 message.ranImages = [];
                             message.ranImages.push($root.skep.v1.RanImage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 110: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.privatePorts && message.privatePorts.length))
+                                message.privatePorts = [];
+                            message.privatePorts.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -16270,6 +16284,7 @@ export const skep = $root.skep = (() => {
             const Preview = function (properties) {
                 this.volumes = [];
                 this.sparedNodeIds = [];
+                this.openHosts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16289,6 +16304,10 @@ export const skep = $root.skep = (() => {
             Preview.prototype.isReset = false;
 
             Preview.prototype.sparedNodeIds = $util.emptyArray;
+
+            Preview.prototype.isConfined = false;
+
+            Preview.prototype.openHosts = $util.emptyArray;
 
             Preview.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16313,6 +16332,11 @@ export const skep = $root.skep = (() => {
                 if (message.sparedNodeIds != null && message.sparedNodeIds.length)
                     for (let i = 0; i < message.sparedNodeIds.length; ++i)
                         writer.uint32(/* id 7, wireType 2 =*/58).string(message.sparedNodeIds[i]);
+                if (message.isConfined != null && $Object.hasOwnProperty.call(message, "isConfined") && message.isConfined !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.isConfined);
+                if (message.openHosts != null && message.openHosts.length)
+                    for (let i = 0; i < message.openHosts.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.openHosts[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16405,6 +16429,23 @@ export const skep = $root.skep = (() => {
                             if (!(message.sparedNodeIds && message.sparedNodeIds.length))
                                 message.sparedNodeIds = [];
                             message.sparedNodeIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isConfined = value;
+                            else
+                                delete message.isConfined;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.openHosts && message.openHosts.length))
+                                message.openHosts = [];
+                            message.openHosts.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -16527,6 +16568,7 @@ export const skep = $root.skep = (() => {
             const PreviewSettings = function (properties) {
                 this.grants = [];
                 this.sharedVariables = [];
+                this.openHosts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -16550,6 +16592,8 @@ export const skep = $root.skep = (() => {
             PreviewSettings.prototype.grants = $util.emptyArray;
 
             PreviewSettings.prototype.sharedVariables = $util.emptyArray;
+
+            PreviewSettings.prototype.openHosts = $util.emptyArray;
 
             PreviewSettings.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -16578,6 +16622,9 @@ export const skep = $root.skep = (() => {
                 if (message.sharedVariables != null && message.sharedVariables.length)
                     for (let i = 0; i < message.sharedVariables.length; ++i)
                         writer.uint32(/* id 9, wireType 2 =*/74).string(message.sharedVariables[i]);
+                if (message.openHosts != null && message.openHosts.length)
+                    for (let i = 0; i < message.openHosts.length; ++i)
+                        writer.uint32(/* id 10, wireType 2 =*/82).string(message.openHosts[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16685,6 +16732,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.sharedVariables && message.sharedVariables.length))
                                 message.sharedVariables = [];
                             message.sharedVariables.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.openHosts && message.openHosts.length))
+                                message.openHosts = [];
+                            message.openHosts.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -26681,6 +26736,8 @@ export const skep = $root.skep = (() => {
 
             AssignedTask.prototype.followsOtherNode = false;
 
+            AssignedTask.prototype.isConfined = false;
+
             AssignedTask.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -26698,6 +26755,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.checksEarly);
                 if (message.followsOtherNode != null && $Object.hasOwnProperty.call(message, "followsOtherNode") && message.followsOtherNode !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.followsOtherNode);
+                if (message.isConfined != null && $Object.hasOwnProperty.call(message, "isConfined") && message.isConfined !== false)
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.isConfined);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26771,6 +26830,15 @@ export const skep = $root.skep = (() => {
                                 message.followsOtherNode = value;
                             else
                                 delete message.followsOtherNode;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isConfined = value;
+                            else
+                                delete message.isConfined;
                             continue;
                         }
                     }
@@ -27300,6 +27368,8 @@ export const skep = $root.skep = (() => {
 
             NetworkState.prototype.knownWireguardKey = $util.newBuffer([]);
 
+            NetworkState.prototype.privatePorts = null;
+
             NetworkState.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -27342,6 +27412,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).bool(message.more);
                 if (message.knownWireguardKey != null && $Object.hasOwnProperty.call(message, "knownWireguardKey") && message.knownWireguardKey.length)
                     writer.uint32(/* id 13, wireType 2 =*/106).bytes(message.knownWireguardKey);
+                if (message.privatePorts != null && $Object.hasOwnProperty.call(message, "privatePorts"))
+                    $root.skep.v1.PrivatePorts.encode(message.privatePorts, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27483,6 +27555,12 @@ export const skep = $root.skep = (() => {
                                 delete message.knownWireguardKey;
                             continue;
                         }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            message.privatePorts = $root.skep.v1.PrivatePorts.decode(reader, reader.size(), $undefined, _depth + 1, message.privatePorts);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -27501,6 +27579,103 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkState;
+        })();
+
+        v1.PrivatePorts = (function() {
+
+            const PrivatePorts = function (properties) {
+                this.ports = [];
+                this.nodes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PrivatePorts.prototype.ports = $util.emptyArray;
+
+            PrivatePorts.prototype.nodes = $util.emptyArray;
+
+            PrivatePorts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ports != null && message.ports.length)
+                    for (let i = 0; i < message.ports.length; ++i)
+                        $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.nodes != null && message.nodes.length)
+                    for (let i = 0; i < message.nodes.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodes[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PrivatePorts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PrivatePorts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ports && message.ports.length))
+                                message.ports = [];
+                            message.ports.push($root.skep.v1.PortConfig.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.nodes && message.nodes.length))
+                                message.nodes = [];
+                            message.nodes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PrivatePorts;
         })();
 
         v1.NetworkAck = (function() {
@@ -28279,6 +28454,8 @@ export const skep = $root.skep = (() => {
 
             NetworkMember.prototype.standsIn = false;
 
+            NetworkMember.prototype.confinement = null;
+
             NetworkMember.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -28331,6 +28508,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 42, wireType 0 =*/336).bool(message.overdue);
                 if (message.standsIn != null && $Object.hasOwnProperty.call(message, "standsIn") && message.standsIn !== false)
                     writer.uint32(/* id 43, wireType 0 =*/344).bool(message.standsIn);
+                if (message.confinement != null && $Object.hasOwnProperty.call(message, "confinement"))
+                    $root.skep.v1.Confinement.encode(message.confinement, writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28555,6 +28734,12 @@ export const skep = $root.skep = (() => {
                                 delete message.standsIn;
                             continue;
                         }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            message.confinement = $root.skep.v1.Confinement.decode(reader, reader.size(), $undefined, _depth + 1, message.confinement);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -28573,6 +28758,102 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkMember;
+        })();
+
+        v1.Confinement = (function() {
+
+            const Confinement = function (properties) {
+                this.openHosts = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Confinement.prototype.previewId = "";
+
+            Confinement.prototype.openHosts = $util.emptyArray;
+
+            Confinement.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.previewId != null && $Object.hasOwnProperty.call(message, "previewId") && message.previewId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.previewId);
+                if (message.openHosts != null && message.openHosts.length)
+                    for (let i = 0; i < message.openHosts.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.openHosts[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Confinement.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Confinement();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.previewId = value;
+                            else
+                                delete message.previewId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.openHosts && message.openHosts.length))
+                                message.openHosts = [];
+                            message.openHosts.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Confinement;
         })();
 
         v1.NetworkService = (function() {

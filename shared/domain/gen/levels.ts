@@ -10,6 +10,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Service.ranImages","level":8,"path":["ranImages"]},
     {"name":"the field RanImage.specVersion","level":8,"path":["ranImages","specVersion"]},
     {"name":"the field RanImage.image","level":8,"path":["ranImages","image"]},
+    {"name":"the field Service.privatePorts","level":8,"path":["privatePorts"]},
   ],
   task: [
     {"name":"the field Task.hostname","level":8,"path":["hostname"]},
@@ -25,6 +26,10 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field VolumeHome.hostnames","level":8,"path":["hostnames"]},
     {"name":"the field VolumeHome.image","level":8,"path":["image"]},
   ],
+  ownedStack: [
+    {"name":"the field Preview.isConfined","level":8,"path":["preview","isConfined"]},
+    {"name":"the field Preview.openHosts","level":8,"path":["preview","openHosts"]},
+  ],
   mountRecord: [
     {"name":"the field MountRecord.writers","level":8,"path":["writers"]},
     {"name":"the field MountRecord.isPinned","level":8,"path":["isPinned"]},
@@ -32,5 +37,8 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   stackCommand: [
     {"name":"the field StackCommand.sourceJson","level":8,"path":["source"]},
+  ],
+  previewSettings: [
+    {"name":"the field PreviewSettings.openHosts","level":8,"path":["openHosts"]},
   ],
 };

@@ -143,6 +143,8 @@ export interface Service {
   readonly fileReplicas?: number;
   /** What its versions without a digest have run, if it writes data. Oldest first. */
   readonly ranImages?: readonly RanImage[];
+  /** These ports, like 5432:5432/tcp, answer only private addresses and the cluster's nodes whenever the spec gives them no address. See shared/domain/network/private-ports.ts. */
+  readonly privatePorts?: readonly string[];
 }
 
 export function encodeService(value: Service): skep.v1.Service.$Properties {
@@ -182,6 +184,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.confined !== undefined) wire.confined = value.confined.slice();
   if (value.fileReplicas !== undefined) wire.fileReplicas = value.fileReplicas;
   if (value.ranImages !== undefined) wire.ranImages = value.ranImages.map(encodeRanImage);
+  if (value.privatePorts !== undefined) wire.privatePorts = value.privatePorts.slice();
   return wire;
 }
 
@@ -222,6 +225,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.confined?.length) value.confined = decodeList(wire.confined);
   if (wire.fileReplicas !== undefined && wire.fileReplicas !== null) value.fileReplicas = wire.fileReplicas;
   if (wire.ranImages?.length) value.ranImages = decodeList(wire.ranImages, decodeRanImage);
+  if (wire.privatePorts?.length) value.privatePorts = decodeList(wire.privatePorts);
   return value;
 }
 
@@ -1761,6 +1765,8 @@ export interface PreviewSettings {
   readonly grants: readonly string[];
   /** these may name hosts outside the preview */
   readonly sharedVariables: readonly string[];
+  /** see shared/features/previews/open-hosts.ts */
+  readonly openHosts?: readonly string[];
 }
 
 export function encodePreviewSettings(value: PreviewSettings): skep.v1.PreviewSettings.$Properties {
@@ -1775,6 +1781,7 @@ export function encodePreviewSettings(value: PreviewSettings): skep.v1.PreviewSe
   if (value.tlsSecret !== undefined) wire.tlsSecret = value.tlsSecret;
   if (value.grants.length > 0) wire.grants = value.grants.slice();
   if (value.sharedVariables.length > 0) wire.sharedVariables = value.sharedVariables.slice();
+  if (value.openHosts !== undefined) wire.openHosts = value.openHosts.slice();
   return wire;
 }
 
@@ -1790,6 +1797,7 @@ export function decodePreviewSettings(wire: skep.v1.PreviewSettings.$Properties)
     sharedVariables: decodeList(wire.sharedVariables),
   };
   if (wire.tlsSecret) value.tlsSecret = wire.tlsSecret;
+  if (wire.openHosts?.length) value.openHosts = decodeList(wire.openHosts);
   return value;
 }
 
@@ -3792,6 +3800,10 @@ export interface Preview {
   readonly isReset?: boolean;
   /** They were down when the removal began, and had none of its data. */
   readonly sparedNodeIds?: readonly NodeId[];
+  /** its tasks reach only their networks and open_hosts */
+  readonly isConfined?: boolean;
+  /** Those of the settings, and those of the values that an admin has given. */
+  readonly openHosts?: readonly string[];
 }
 
 export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
@@ -3804,6 +3816,8 @@ export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
   if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodePreviewVolume);
   if (value.isReset !== undefined) wire.isReset = value.isReset;
   if (value.sparedNodeIds !== undefined) wire.sparedNodeIds = value.sparedNodeIds.slice();
+  if (value.isConfined !== undefined) wire.isConfined = value.isConfined;
+  if (value.openHosts !== undefined) wire.openHosts = value.openHosts.slice();
   return wire;
 }
 
@@ -3817,6 +3831,8 @@ export function decodePreview(wire: skep.v1.Preview.$Properties): Preview {
   if (wire.removedMs) value.removedMs = wire.removedMs;
   if (wire.isReset) value.isReset = wire.isReset;
   if (wire.sparedNodeIds?.length) value.sparedNodeIds = decodeList(wire.sparedNodeIds);
+  if (wire.isConfined) value.isConfined = wire.isConfined;
+  if (wire.openHosts?.length) value.openHosts = decodeList(wire.openHosts);
   return value;
 }
 
