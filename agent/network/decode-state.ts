@@ -26,6 +26,7 @@ export function decodeNetworkState(parts: readonly NetworkState[]): Unchecked<Ne
     removedServices: all((part) => part.removedServices),
     drainedTasks: all((part) => part.drainedTasks),
     knownKey: base64(parts.find(({ knownWireguardKey: key }) => key?.length)?.knownWireguardKey),
+    privatePorts: parts[0]?.privatePorts,
   };
 }
 

@@ -130,6 +130,13 @@ export interface ServiceAliases {
   readonly names: readonly string[];
 }
 
+/** These published ports of this host answer only private addresses and the cluster's nodes. */
+export interface PrivatePorts {
+  readonly ports: readonly Port[];
+  /** The nodes' public addresses. */
+  readonly nodes: readonly IpAddress[];
+}
+
 export interface NetworkUpdate {
   /** Removes everything that is not listed. */
   readonly complete: boolean;
@@ -144,6 +151,8 @@ export interface NetworkUpdate {
   readonly drainedTasks: readonly TaskId[];
   /** This node's next WireGuard key, once all peers have it. */
   readonly knownKey: WireguardKey | "";
+  /** If absent, the earlier ones stay, unless the update is complete. */
+  readonly privatePorts?: PrivatePorts;
 }
 
 export interface Changed<T> {
@@ -172,6 +181,7 @@ export class NetworkModel {
     serviceId === "" ? [] : [`${serviceId}/${networkId}`],
   );
   readonly #servicesByNetwork = new Index<NetworkService>(({ networkIds }) => networkIds);
+  #privatePorts: PrivatePorts | undefined;
 
   /** A row that is both removed and listed stays. */
   apply(update: NetworkUpdate): NetworkChange {
@@ -180,6 +190,8 @@ export class NetworkModel {
         table.removeAll();
       }
     }
+    if (update.complete || update.privatePorts)
+      this.#privatePorts = update.privatePorts?.ports.length ? update.privatePorts : undefined;
     for (const id of update.removedNetworks) this.#removeNetwork(id);
     for (const id of update.removedPeers) this.#peers.remove(id);
     for (const id of update.removedMembers) this.#members.remove(id);
@@ -224,7 +236,13 @@ export class NetworkModel {
       removedServices: [],
       drainedTasks: [],
       knownKey: "",
+      ...(this.#privatePorts && { privatePorts: this.#privatePorts }),
     };
+  }
+
+  /** Undefined if there are none. */
+  privatePorts(): PrivatePorts | undefined {
+    return this.#privatePorts;
   }
 
   networks(): Iterable<OverlayNetwork> {

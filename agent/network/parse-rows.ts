@@ -25,6 +25,7 @@ import {
   type NetworkSubnet,
   type NetworkUpdate,
   type OverlayNetwork,
+  type PrivatePorts,
 } from "./model.ts";
 
 /** The same fields, all optional. */
@@ -78,7 +79,12 @@ export function parseUpdate(given: Unchecked<NetworkUpdate>, known: Known): Pars
     given.services,
     given.removedServices,
   );
-  const all = [networks, peers, members, services];
+  const filters = parseRows(
+    ["private ports", () => "", parsePrivatePorts],
+    given.privatePorts && [given.privatePorts],
+    [],
+  );
+  const all = [networks, peers, members, services, filters];
   return {
     update: {
       complete: given.complete ?? false,
@@ -92,6 +98,7 @@ export function parseUpdate(given: Unchecked<NetworkUpdate>, known: Known): Pars
       removedServices: services.removed as readonly ServiceId[],
       drainedTasks: (given.drainedTasks ?? []) as readonly TaskId[],
       knownKey: parseKey(given.knownKey),
+      ...(filters.rows[0] && { privatePorts: filters.rows[0] }),
     },
     leftOut: all.flatMap(({ leftOut }) => leftOut),
     told: all.flatMap(({ told }) => told),
@@ -275,6 +282,13 @@ function parseService(row: Unchecked<NetworkService>): NetworkService {
     })),
     labels: sorted(row.labels),
     networkIds: (row.networkIds ?? []) as readonly NetworkId[],
+  };
+}
+
+function parsePrivatePorts({ ports, nodes }: Unchecked<PrivatePorts>): PrivatePorts {
+  return {
+    ports: parsePorts(ports).filter(({ publishedPort }) => publishedPort > 0),
+    nodes: (nodes ?? []).flatMap((text) => parseIpAddress(text) ?? []),
   };
 }
 

@@ -11,6 +11,8 @@ export interface Forward {
   /** The port listens at this address alone. */
   readonly address?: string;
   readonly service: string;
+  /** If set, the port answers only private addresses and these. */
+  readonly publicClients?: readonly string[];
   /** Sorted; empty if no task is ready. */
   readonly backends: readonly Backend[];
 }

@@ -1,4 +1,5 @@
 /** Publishes ports as listening sockets that pass connections to a backend. */
+import { isPublicAddress } from "../../shared/domain/network/public-address.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Listener } from "./bind-driver.ts";
@@ -57,7 +58,11 @@ export class Forwards {
     if (forward === undefined) throw new Error(`port ${key} is no longer published`);
     // Nodes start with different backends, to spread first clients.
     let turn = process.pid;
-    const choose: Choose = () => inTurn(this.#wanted.get(key)?.backends ?? [], turn++);
+    const choose: Choose = (client) => {
+      const { backends = [], publicClients } = this.#wanted.get(key) ?? {};
+      const isKeptOut = publicClients?.includes(client) === false && isPublicAddress(client);
+      return isKeptOut ? [] : inTurn(backends, turn++);
+    };
     const { clock } = this.#options;
     const { protocol, port, address } = forward;
     const hosts = address === undefined ? this.#options.hosts : [address];

@@ -2,8 +2,8 @@
 import type { Listener } from "./bind-driver.ts";
 import type { Backend } from "./forward.ts";
 
-/** Backends for a new connection, best first. */
-export type Choose = () => readonly Backend[];
+/** Backends for a new connection from that address, best first. */
+export type Choose = (client: string) => readonly Backend[];
 
 /** Ignores missing addresses unless all are missing. */
 export async function listenOnEach(

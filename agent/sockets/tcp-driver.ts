@@ -11,7 +11,9 @@ const TRIES = 3;
 
 export function forwardTcp(host: string, port: number, choose: Choose): Promise<Listener> {
   const options = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true };
-  const server = createServer(options, (client) => pass(client, choose().slice(0, TRIES)));
+  const server = createServer(options, (client) =>
+    pass(client, choose(client.remoteAddress ?? "").slice(0, TRIES)),
+  );
   return listenTcp(host, port, server);
 }
 

@@ -45,7 +45,7 @@ class Flows {
 
   readonly forward: OnDatagram = (data, from, reply) => {
     const key = `${from.address} ${from.port}`;
-    const backends = this.#choose();
+    const backends = this.#choose(from.address);
     const known = this.#flows.get(key);
     const stays =
       known !== undefined &&

@@ -2,11 +2,19 @@
  * Tracks what one session must still learn of its networks. It stores ids, not changes, so that an
  * object that changed twice is sent once.
  */
+
 import type { skep } from "../../proto/messages.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import type { Asked, Confirmation } from "./confirmation.ts";
-import type { MemberRow, NetworkRow, PeerRow, ServiceRow } from "./network-wire.ts";
+import type {
+  MemberRow,
+  NetworkRow,
+  PeerRow,
+  PrivatePortsRow,
+  ServiceRow,
+} from "./network-wire.ts";
 
 export type NetworkState = skep.v1.NetworkState.$Properties;
 
@@ -56,6 +64,8 @@ export class NetworkCursor implements Asked {
   /** By member or peer id. */
   readonly #awaited = new Map<string, Confirmation>();
   #knownKey: Uint8Array = NO_KEY;
+  #privatePorts: PrivatePortsRow = {};
+  #owesPrivatePorts = false;
   #sent: Sent[] = [];
   #parts: NetworkState[] = [];
   #complete = false;
@@ -74,6 +84,8 @@ export class NetworkCursor implements Asked {
     this.networkHost = networkHost;
     for (const set of [...Object.values(this.#changed), this.#left]) set.clear();
     this.#complete = !silent;
+    this.#privatePorts = {};
+    this.#owesPrivatePorts = false;
     if (!silent) this.#wake();
   }
 
@@ -97,6 +109,13 @@ export class NetworkCursor implements Asked {
   known(key: Uint8Array): void {
     if (this.networkHost === "") return;
     this.#knownKey = key;
+    this.#wake();
+  }
+
+  keepPrivate(row: PrivatePortsRow): void {
+    if (this.networkHost === "" || isSame(row, this.#privatePorts)) return;
+    this.#privatePorts = row;
+    this.#owesPrivatePorts = true;
     this.#wake();
   }
 
@@ -152,11 +171,12 @@ export class NetworkCursor implements Asked {
   get #idle(): boolean {
     const { network, peer, member, service } = this.#changed;
     const rows = network.size + peer.size + member.size + service.size;
-    return !this.#complete && rows + this.#drained.size + this.#knownKey.length === 0;
+    if (this.#complete || this.#owesPrivatePorts) return false;
+    return rows + this.#drained.size + this.#knownKey.length === 0;
   }
 
   #build(rows: NetworkRows, now: Instant): void {
-    const state: Required<Omit<NetworkState, "$unknowns">> = {
+    const state: Required<Omit<NetworkState, "$unknowns" | "privatePorts">> = {
       complete: this.#complete,
       version: ++this.#version,
       networks: [],
@@ -185,7 +205,9 @@ export class NetworkCursor implements Asked {
     this.#drained.clear();
     this.#knownKey = NO_KEY;
     this.#complete = false;
-    this.#parts = partsOf(state);
+    const privatePorts = this.#owesPrivatePorts && { privatePorts: this.#privatePorts };
+    this.#owesPrivatePorts = false;
+    this.#parts = partsOf({ ...state, ...privatePorts });
   }
 }
 

@@ -1,9 +1,11 @@
 /** Finds changes of a node that matter to other nodes' networks. */
+
 import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
 import { hasFailingEngineDisk } from "../../shared/domain/nodes/node-sickness.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../../shared/util/is-same.ts";
+import { bareAddress } from "../api/json.ts";
 
 export function networkHostOf(node: Node | undefined): string {
   return node?.description?.networkHost ?? "";
@@ -50,6 +52,7 @@ export function samePlace(a: Node, b: Node): boolean {
   return (
     networkHostOf(a) === networkHostOf(b) &&
     dataAddressOf(a) === dataAddressOf(b) &&
+    bareAddress(a.status.addr) === bareAddress(b.status.addr) &&
     a.description?.runtime === b.description?.runtime &&
     absenceOf(a) === absenceOf(b) &&
     hasFailingEngineDisk(a) === hasFailingEngineDisk(b)

@@ -46,6 +46,7 @@ import {
 } from "./network-wire.ts";
 import { OverdueTasks } from "./overdue-tasks.ts";
 import type { NetworkAck } from "./parse-message.ts";
+import { PrivatePorts } from "./private-ports.ts";
 import { isStandby, restsReserve, ServingTasks } from "./serving-tasks.ts";
 import { SharedAddresses } from "./shared-addresses.ts";
 
@@ -77,6 +78,7 @@ export class NetworkView {
   readonly #addresses = new DataAddresses();
   readonly #edges = new AdmittedEdges();
   readonly #overdue = new OverdueTasks();
+  readonly #private = new PrivatePorts();
   #leadingSince = Number.POSITIVE_INFINITY;
   #volumesWait = false;
   #ingress: NetworkId | undefined;
@@ -92,10 +94,12 @@ export class NetworkView {
     tx.each("service", (service) => this.#putService(service.id, service));
     tx.each("specRevision", (revision) => this.#names.put(revision.id, revision));
     tx.each("task", (task) => this.#putTask(task.id, task));
+    this.#private.load(tx);
     this.#loading = false;
   }
 
   note(change: Change): void {
+    if (this.#private.note(change)) this.#tellPrivatePorts();
     switch (change.table) {
       case "task":
         this.#putTask((change.after ?? change.before).id, change.after);
@@ -132,7 +136,13 @@ export class NetworkView {
     }
     // The previous leader's answers are unknown, so it asks all peers again.
     this.#announce(nodeId);
+    this.#tellPrivatePorts([cursor]);
     return cursor;
+  }
+
+  #tellPrivatePorts(cursors: Iterable<NetworkCursor> = this.#cursors.values()): void {
+    const rowOf = this.#private.rowsFor(this.#nodes);
+    for (const cursor of cursors) cursor.keepPrivate(rowOf(cursor.networkHost));
   }
 
   close(cursor: NetworkCursor): void {
@@ -334,6 +344,7 @@ export class NetworkView {
     const [old, next] = [before, after].map((one) => one?.description?.wireguardNextPublicKey);
     if (!isSame(old, next)) this.#announce(id);
     if (hasMoved) this.#noteMembersOf(id);
+    if (hasMoved && !this.#loading) this.#tellPrivatePorts();
     this.#audience.forgetIdleHost(was);
     this.#audience.forgetIdleHost(is);
   }

@@ -36,6 +36,7 @@ import { hasVirtualIp, networksOf, overlaysOf } from "../allocator/needs.ts";
 export type MemberRow = skep.v1.NetworkMember.$Properties;
 export type ServiceRow = skep.v1.NetworkService.$Properties;
 export type NetworkRow = skep.v1.OverlayNetwork.$Properties;
+export type PrivatePortsRow = skep.v1.PrivatePorts.$Properties;
 export type PeerRow = skep.v1.NetworkPeer.$Properties;
 
 const DEFAULT_DATA_PATH_PORT = 4789;

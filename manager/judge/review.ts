@@ -30,7 +30,7 @@ export class Review {
   readonly #asked = new Map<string, Asked>();
   readonly #facts = new Map<Fact<unknown>, unknown[]>();
   readonly #altered: Finding[] = [];
-  readonly #lastSteps: (() => void)[] = [];
+  readonly #lastSteps: ((tx: WriteTx) => void)[] = [];
   #findings: readonly Finding[] | undefined;
 
   constructor(table: Table, yes: Yes, setting: Pick<ClientChange, "now" | "views">) {
@@ -66,7 +66,7 @@ export class Review {
   }
 
   /** For a last step that must not come before the rules. It runs unless a finding blocks the write. */
-  afterRules(step: () => void): void {
+  afterRules(step: (tx: WriteTx) => void): void {
     this.#lastSteps.push(step);
   }
 
@@ -91,7 +91,7 @@ export class Review {
       ...this.#altered,
       ...table.alterations(change).map((harm) => alteration(harm, yes.client)),
     ];
-    if (!this.#findings.some(blocks)) for (const step of this.#lastSteps) step();
+    if (!this.#findings.some(blocks)) for (const step of this.#lastSteps) step(tx);
     return this.#findings;
   }
 

@@ -1,6 +1,10 @@
 /** The addresses of published ports, through the API. */
+
 import { describe, expect, test } from "vitest";
+import { mappingOf } from "../../shared/domain/network/port-bindings.ts";
+import { isPrivatePort } from "../../shared/domain/network/private-ports.ts";
 import { app } from "../features/stacks/testing.ts";
+import { openDatabaseNotices } from "./database-ports.ts";
 import { clientsForTest, ROLLBACKS } from "./testing.ts";
 
 const [BIND, ADDRESS] = ["skep.publish.bind", "skep.publish.address"];
@@ -181,79 +185,124 @@ test("a rollback that brings a removed service back keeps its last binding", asy
 describe("a database's port", () => {
   const PUBLIC = "203.0.113.7";
 
-  test.each(["6379:6379", "16379:6379", ":6379", "6379:6379:host"])(
-    "is not published on public addresses as %s",
-    async (port) => {
-      const { up, skepService, docker, service } = await clientsForTest(PUBLIC);
-      const ways = /the port of Redis.* as 127\.0\.0\.1:.* as 0\.0\.0\.0:/;
-      await expect(up([db("", port)])).rejects.toThrow(ways);
-      await expect(skepService(db("", port))).rejects.toThrow(ways);
-      await expect(docker(db("", port))).rejects.toThrow(`the label ${BIND}=127.0.0.1:`);
-      expect(service("shop_db")).toBeUndefined();
-    },
-  );
+  async function databases(address = "10.0.0.1", networkHost = "filters") {
+    const clients = await clientsForTest(address);
+    await clients.store.update((tx) => {
+      for (const one of [...tx.all("node")])
+        tx.update("node", { ...one, description: { ...one.description, networkHost } });
+    });
+    const privateOf = (name = "shop_db") => {
+      const { spec, ...service } = clients.service(name);
+      return spec.EndpointSpec.Ports.filter((one) => isPrivatePort(service, spec, one)).map(
+        mappingOf,
+      );
+    };
+    const notices = () =>
+      clients.store.view((tx) => openDatabaseNotices({ tx }).map((one) => one.text));
+    return { ...clients, privateOf, notices };
+  }
+
+  const imported = ({ ok }, Spec) =>
+    ok("POST", "/skep/v1/migration/services", { Spec, SwarmID: "theirs", SwarmDigest: "d" });
 
   test.each([
-    ["on private addresses", "10.0.0.1", db("", "6379:6379")],
-    ["on loopback", PUBLIC, db("127.0.0.1:6379:6379", "6379:6379")],
-    ["to all on purpose", PUBLIC, db("0.0.0.0:6379:6379", "6379:6379")],
-    ["as the number of another port", PUBLIC, db("", "6379:80")],
-  ])("is published %s", async (_, address, spec) => {
-    const [ours, theirs] = [await clientsForTest(address), await clientsForTest(address)];
-    await ours.up([spec]);
-    await theirs.docker(spec);
-    for (const { service } of [ours, theirs])
-      expect(service("shop_db").endpoint.ports).toHaveLength(1);
+    ["6379:6379", "6379:6379/tcp"],
+    ["16379:6379", "16379:6379/tcp"],
+    [":6379", "6379/tcp"],
+    ["6379:6379:host", "6379:6379/tcp"],
+  ])("is private as %s, and each client hears once how to open it", async (port, mapping) => {
+    const ways = {
+      up: "publish it as 0.0.0.0:",
+      skepService: "publish it as 0.0.0.0:",
+      docker: `the label ${BIND}=0.0.0.0:`,
+    };
+    for (const [door, way] of Object.entries(ways)) {
+      const clients = await databases(door === "up" ? PUBLIC : "10.0.0.1");
+      const send = async (spec) =>
+        JSON.stringify(await clients[door](door === "up" ? [spec] : spec));
+      expect(await send(db("", port))).toMatch(
+        new RegExp(`of Redis, only to private addresses.*${way}`),
+      );
+      expect(await send(db("", port, "81:80"))).not.toContain("private addresses");
+      expect([clients.privateOf(), clients.notices()]).toEqual([[mapping], []]);
+    }
   });
 
-  test.each(["127.0.0.1", "0.0.0.0"])(
-    "takes the docker CLI's advised label for %s, which keeps the other ports' addresses",
-    async (address) => {
-      const { up, docker, labelOf } = await clientsForTest(PUBLIC);
-      await up([db("127.0.0.2:81:80", "81:80")]);
-      const ports = ["81:80", "9200:9200", ":9300"];
-      const label = `127.0.0.2:81:80/tcp,${address}:9200:9200/tcp,${address}::9300/tcp`;
-      await expect(docker(db("", ...ports))).rejects.toThrow(`${BIND}=${label}. `);
-      await docker(db(label, ...ports));
-      expect(labelOf("shop_db", BIND)).toBe(label);
-    },
-  );
-
-  test("is named beside another port's doubt, because one yes accepts both", async () => {
-    const { up } = await clientsForTest(PUBLIC);
-    await up([db("127.0.0.1:81:80", "81:80")]);
-    await expect(up([db("", "81:80", "6379:6379")])).rejects.toThrow(
-      /81:80.* would no longer answer only.*the port of Redis/s,
-    );
+  test.each([
+    ["on loopback", db("127.0.0.1:6379:6379", "6379:6379")],
+    ["to all on purpose", db("0.0.0.0:6379:6379", "6379:6379")],
+    ["as the number of another port", db("", "6379:80")],
+  ])("is published as it is written %s", async (_, spec) => {
+    const { up, privateOf, notices } = await databases(PUBLIC);
+    await up([spec]);
+    expect([privateOf(), notices()]).toEqual([[], []]);
   });
 
-  test("comes from a Swarm as it is, and then keeps deploying", async () => {
-    const { ok, docker, service } = await clientsForTest(PUBLIC);
-    const ports = ["6379:6379", "5432:5432"];
-    for (const Spec of [db("", ports[0]), db("", ...ports)])
-      await ok("POST", "/skep/v1/migration/services", {
-        Spec,
-        SwarmID: "theirs",
-        SwarmDigest: "d",
-      });
-    await docker(db("", ...ports, "81:80"));
-    expect(service("shop_db").spec.EndpointSpec.Ports).toHaveLength(3);
+  test("is private beside a long range, but not as a part of one", async () => {
+    const { up, privateOf } = await databases();
+    const range = Array.from({ length: 100 }, (_, at) => `${6300 + at}:${6300 + at}`);
+    await up([db("", "5432:5432", ...range)]);
+    expect(privateOf()).toEqual(["5432:5432/tcp"]);
   });
 
-  test("is new although a service outside the stack has it on another node", async () => {
-    const { up, docker } = await clientsForTest(PUBLIC);
-    await docker({ ...db("", "6379:6379:host"), Name: "other", Labels: { [BIND]: "off" } });
-    await expect(up([db("", "6379:6379:host")])).rejects.toThrow("the port of Redis");
+  test("becomes private when it loses 0.0.0.0", async () => {
+    const { up, privateOf } = await databases();
+    await up([db("0.0.0.0:6379:6379", "6379:6379")]);
+    await up([db("", "6379:6379")]);
+    expect(privateOf()).toEqual(["6379:6379/tcp"]);
   });
 
-  test("that is published keeps deploying, also under a new name", async () => {
-    const { up, docker } = await clientsForTest(PUBLIC);
+  test.each(ROLLBACKS)("is private again after %s from 0.0.0.0", async (way) => {
+    const { up, rollbacks, privateOf } = await databases();
+    await up([db("", "6379:6379")]);
+    await up([db("0.0.0.0:6379:6379", "6379:6379")]);
+    expect(privateOf()).toEqual([]);
+    await rollbacks[way]("shop_db");
+    expect(privateOf()).toEqual(["6379:6379/tcp"]);
+  });
+
+  test("stays private under a new name", async () => {
+    const { up, privateOf } = await databases();
+    await up([db("", "6379:6379")]);
+    await up([publishing("cache", {}, "6379:6379")]);
+    expect(privateOf("shop_cache")).toEqual(["6379:6379/tcp"]);
+  });
+
+  test("takes the docker CLI's advised label, which keeps the other ports' addresses", async () => {
+    const { up, docker, privateOf } = await databases();
+    await up([db("127.0.0.2:81:80", "81:80")]);
+    const ports = ["81:80", "9200:9200", ":9300"];
+    const label = "127.0.0.2:81:80/tcp,0.0.0.0:9200:9200/tcp,0.0.0.0::9300/tcp";
+    expect(JSON.stringify(await docker(db("", ...ports)))).toContain(`${BIND}=${label}"`);
+    await docker(db(label, ...ports));
+    expect(privateOf()).toEqual([]);
+  });
+
+  test("comes from a Swarm as it is, stays so, and is named in the status", async () => {
+    const clients = await databases(PUBLIC);
+    await imported(clients, db("", "6379:6379"));
+    await clients.docker(db("", "6379:6379", "5432:5432"));
+    expect(clients.privateOf()).toEqual(["5432:5432/tcp"]);
+    expect(clients.notices()).toEqual([
+      expect.stringMatching(/^shop_db publishes 6379:6379.tcp, the port of Redis, to everybody/),
+    ]);
+  });
+
+  test("that was opened with off stays open, also under a new name", async () => {
+    const { up, docker, privateOf } = await databases(PUBLIC);
+    await docker(db("", "6379:6379"));
     await docker(db("off", "6379:6379"));
     await docker(db("", "6379:6379"));
-    await up([db("", "6379:6379", "81:80")]);
-    await up([publishing("cache", {}, "6379:6379")]);
-    await expect(up([publishing("cache", {}, "6379:6379", "5432:5432")])).rejects.toThrow(
-      "Postgre",
+    await up([publishing("cache", {}, "6379:6379", "5432:5432")]);
+    expect(privateOf("shop_cache")).toEqual(["5432:5432/tcp"]);
+  });
+
+  test("is refused in host mode while a public node can't filter it", async () => {
+    const { up, docker } = await databases(PUBLIC, "");
+    const spec = db("", "6379:6379:host");
+    await expect(up([spec])).rejects.toThrow(
+      /the port of Redis.* as 127\.0\.0\.1:.* as 0\.0\.0\.0:/,
     );
+    await expect(docker(spec)).rejects.toThrow(`the label ${BIND}=127.0.0.1:`);
   });
 });

@@ -11,6 +11,7 @@ import {
   withPresentProtections,
 } from "../../shared/domain/specs/protections.ts";
 import type { Review } from "../judge/review.ts";
+import { keepDatabasesPrivate } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { isNewReadOnlySocket } from "./new-socket.ts";
 import { keepAddresses } from "./ports.ts";
@@ -43,7 +44,10 @@ export function protectSpec(
   const limits = intent !== "import" && isNewReadOnlySocket(spec, before);
   return {
     spec: withoutEnded(limits ? withMonitorSocket(spec) : spec),
-    notes: notes.map((note) => review.alter({ name, ...note })),
+    notes: [
+      ...notes.map((note) => review.alter({ name, ...note })),
+      ...keepDatabasesPrivate(earlier, spec, stored, review),
+    ],
   };
 }
 
@@ -74,6 +78,11 @@ function protectRollback(
   const stale = rotatedSecretsOf(earlier.tx, spec).filter((secret) => !revived.includes(secret));
   return {
     spec,
-    notes: [...labels, ...socket.notes, ...stale.map((secret) => staleSecretText(name, secret))],
+    notes: [
+      ...labels,
+      ...keepDatabasesPrivate(earlier, spec, stored, review),
+      ...socket.notes,
+      ...stale.map((secret) => staleSecretText(name, secret)),
+    ],
   };
 }

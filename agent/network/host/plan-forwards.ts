@@ -53,6 +53,7 @@ export function planForwards(model: NetworkModel, isLoopback = false): readonly 
   const ingress = model.ingress();
   if (ingress === undefined) return [];
   const forwards: Forward[] = [];
+  const { ports: privatePorts = [], nodes = [] } = model.privatePorts() ?? {};
   for (const service of model.servicesOn(ingress.id)) {
     const only = parseBindAddress(service.labels[ADDRESS_LABEL.name] || "0.0.0.0");
     // A label that is no address publishes nowhere rather than everywhere.
@@ -65,11 +66,15 @@ export function planForwards(model: NetworkModel, isLoopback = false): readonly 
           ? throughItsNode(model, member, publishedPort)
           : atItsHost(member, protocol, targetPort),
       );
+      const isPrivate = privatePorts.some(
+        (one) => one.publishedPort === publishedPort && one.protocol === protocol,
+      );
       forwards.push({
         protocol,
         port: publishedPort,
         ...(!isLoopback && !isWildcard(only) && { address: only }),
         service: service.name,
+        ...(isPrivate && { publicClients: nodes }),
         backends: backends.toSorted(byPlace),
       });
     }

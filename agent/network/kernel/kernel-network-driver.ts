@@ -206,6 +206,13 @@ export class KernelNetwork implements NodeNetwork {
 
   async attach(runnable: RunnableTask, signal: AbortSignal): Promise<ContainerNetworking> {
     const wanted = parseTaskAddresses(runnable.task.networks);
+    // After a reboot, the engine must not open a private host-mode port before its rule is back.
+    const { model } = this.#options;
+    if (
+      runnable.task.endpointPorts.length > 0 &&
+      model.privatePorts() !== this.#pass.inForce.topology.privatePorts
+    )
+      await this.#reconciler.next(withTimeout(signal, ATTACH_BOUND_MS));
     if (wanted.length === 0) return planNetworking([]);
     for (const { networkId } of wanted) this.#refuse(networkId);
     if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);

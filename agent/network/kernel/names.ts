@@ -29,6 +29,8 @@ export const RETURNS_TABLE: CommandText = cmd`bridge skep`;
 export const CONNECTIONS_TABLE: CommandText = cmd`inet skep_tcp`;
 /** For incoming VXLAN packets, also in the tunnels' namespace. */
 export const GUARD_TABLE: CommandText = cmd`inet skep_vxlan`;
+/** On the host, for private ports and confined tasks. */
+export const LIMITS_TABLE: CommandText = cmd`inet skep_limits`;
 /** On the host, between the bridges and the name server. */
 export const NAMES_TABLE: CommandText = cmd`netdev skep_names`;
 export const NETWORK_LABEL = "skep.network.id";

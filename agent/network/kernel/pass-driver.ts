@@ -138,8 +138,9 @@ export class DataPlanePass {
     const wanted = topology.networks
       .filter(({ networkId, encrypted }) => !blocked.has(networkId) && (canEncrypt || !encrypted))
       .flatMap((network) => planOverlay(network, topology, underlay) ?? []);
-    // A machine that never had an overlay is left alone.
-    if (wanted.length === 0 && !tunnels.hasTrial && this.#owner === undefined) {
+    // A machine that never had an overlay or a private port is left alone.
+    const hasWork = wanted.length > 0 || tunnels.hasTrial || topology.privatePorts !== undefined;
+    if (!hasWork && this.#owner === undefined) {
       this.#refused = blocked;
       troubles.set(leftOut, [...blocked.values()]);
       return { isWhole: true, isSettled: false };

@@ -3,7 +3,13 @@
 import type { WireguardKey } from "../../../shared/domain/network/values.ts";
 import type { Port } from "../../../shared/domain/objects.ts";
 import type { IpAddress } from "../../../shared/util/ip.ts";
-import type { NetworkMember, NetworkModel, NetworkPeer, NetworkService } from "../model.ts";
+import type {
+  NetworkMember,
+  NetworkModel,
+  NetworkPeer,
+  NetworkService,
+  PrivatePorts,
+} from "../model.ts";
 import { type Overlay, overlaysOf, SegmentIndex } from "../segments.ts";
 
 export interface Topology {
@@ -13,6 +19,7 @@ export interface Topology {
   readonly services: readonly TopologyService[];
   /** The host refuses packets to these addresses: see lost/lost-tasks.ts. */
   readonly lost?: readonly IpAddress[];
+  readonly privatePorts?: PrivatePorts | undefined;
 }
 
 export interface Peer extends Pick<NetworkPeer, "edge"> {
@@ -76,6 +83,7 @@ export function topologyOf(model: NetworkModel): Topology {
       }))
       .sort(byId),
     services: [...model.services()].sort(byId),
+    privatePorts: model.privatePorts(),
   };
 }
 

@@ -69,6 +69,7 @@ function trialTables(topology: Topology): readonly NftTable[] {
     planGuard(overlays, nodes),
     mesh.table,
     mesh.returns,
+    mesh.limits,
     planNamePath(overlays, cmd`names`),
     { ...virtual, chains: new Map([...virtual.chains, ...asking]) },
   ];
@@ -109,7 +110,9 @@ function trialTopology(scope: TrialScope): Topology {
   const gateways = NETWORKS.map(({ id, base }) => ({ networkId: id, addresses: [`${base}.2`] }));
   const peers = [{ nodeId: "peer", networkHost: "there", addr: "192.0.2.2", gateways, edge: true }];
   const model = new NetworkModel();
-  model.apply(parseUpdate({ networks, peers, members, services }, () => undefined).update);
+  const privatePorts = { ports: [published("tcp", 80)], nodes: ["192.0.2.2"] };
+  const rows = { networks, peers, members, services, privatePorts };
+  model.apply(parseUpdate(rows, () => undefined).update);
   return withIngressIpv6(topologyOf(model));
 }
 

@@ -215,7 +215,7 @@ export const STACK_CASES = {
   "database-port": [
     edit(
       app("db"),
-      app("db", {}, ports(port(5432, 5432))),
+      app("db", {}, ports(port(5432, 5432, "host"))),
       ["127.0.0.1", "0.0.0.0"].map((address) => [
         `${address}:5432:5432`,
         label("skep.publish.bind", `${address}:5432:5432`)[1],

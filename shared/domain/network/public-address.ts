@@ -1,7 +1,7 @@
 import { contains, parseCidr, parseIp } from "../../util/ip.ts";
 
 /** The ranges for documentation are missing on purpose: they stand for public addresses. */
-const NOT_PUBLIC = [
+export const PRIVATE_RANGES: readonly string[] = [
   "10.0.0.0/8",
   "172.16.0.0/12",
   "192.168.0.0/16",
@@ -19,7 +19,8 @@ const NOT_PUBLIC = [
   "224.0.0.0/3",
   "::/127",
   "ff00::/8",
-].flatMap((cidr) => parseCidr(cidr) ?? []);
+];
+const NOT_PUBLIC = PRIVATE_RANGES.flatMap((cidr) => parseCidr(cidr) ?? []);
 
 /** True if the internet routes packets to this IP address. False for text that is no address. */
 export function isPublicAddress(text: string): boolean {

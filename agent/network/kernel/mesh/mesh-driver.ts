@@ -87,7 +87,7 @@ export class Mesh {
   async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const restore = plan.table.chains.size > 0 ? () => this.connections.restore(signal) : undefined;
     const replaced = REPLACED_TABLES.map((name) => emptyTable(cmd`inet ${identifier(name)}`));
-    await this.#tables.write([plan.table, plan.returns, ...replaced], signal, restore);
+    await this.#tables.write([plan.table, plan.returns, plan.limits, ...replaced], signal, restore);
     this.#plan = plan;
   }
 

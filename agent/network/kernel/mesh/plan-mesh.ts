@@ -10,6 +10,8 @@ import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
 import { isSticky } from "../container/plan-virtual.ts";
+import { limitsTable } from "../limits/limits.ts";
+import { planPrivatePorts } from "../limits/plan-private-ports.ts";
 import { planLost } from "../lost/plan-lost.ts";
 import { MARK_FORWARDED, MARK_MASQUERADED, TABLE } from "../names.ts";
 import { Balancer, type BalancerSlots, slotMap, zoneOf } from "../nft/balancer.ts";
@@ -52,6 +54,8 @@ import type { LoopbackListener } from "./port-holders.ts";
 export interface MeshPlan extends ListedPorts {
   readonly table: NftTable;
   readonly returns: NftTable;
+  /** A port opens in the same transaction that limits it. */
+  readonly limits: NftTable;
   readonly slots: BalancerSlots;
 }
 
@@ -70,6 +74,7 @@ export interface DesiredMesh {
 export const NO_MESH: MeshPlan = {
   table: emptyTable(TABLE),
   returns: NO_RETURNS.table,
+  limits: limitsTable([]),
   services: [],
   ports: new Map(),
   slots: new Map(),
@@ -78,7 +83,8 @@ export const NO_MESH: MeshPlan = {
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const { topology, overlays, networkHost } = desired;
   const listed = listPorts(topology, before);
-  if (overlays.length === 0) return { ...NO_MESH, ...listed };
+  const limits = limitsTable([planPrivatePorts(topology.privatePorts, desired.taken)]);
+  if (overlays.length === 0) return { ...NO_MESH, ...listed, limits };
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);
   const ready = topology.members.filter((one) => one.ready && one.networkId === ingress?.id);
@@ -127,6 +133,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
       ...returns.table,
       chains: new Map([...returns.table.chains, ...narrow.bridge]),
     },
+    limits,
     ...listed,
     slots: balancer.slots,
   };

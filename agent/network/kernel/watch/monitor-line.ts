@@ -54,7 +54,7 @@ export function isOfOwnNamespace(line: string): boolean {
   return line.startsWith("[nsid current]");
 }
 
-const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp)?\b/;
+const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp|_limits)?\b/;
 /** Matches changes to the iptables chains that let our packets through the engine's filters. */
 const UNDER_US =
   /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;
