@@ -172,6 +172,7 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "migration/swarm-volumes.ts": "no task and no copy may touch a volume that Swarm still uses",
   "notify/receiver-report.ts": "the shell completes the names of receivers",
   "plan/loss.ts": "a part of the list of problems, and an answer of the gateway's plans",
+  "previews/open-hosts.ts": "the name server lets a preview find only these hosts",
   "sites/exception-labels.ts": "the end of a site's password removes its exceptions",
   "sites/floating/address-report.ts":
     "a plan of a node's loss is told which edges hold the addresses",

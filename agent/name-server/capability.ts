@@ -1,7 +1,10 @@
 /** Serves the cluster's names to containers, on the agent that owns the network host. */
+
+import { BLOCKED_HOSTS_TOPIC } from "../../shared/features/previews/open-hosts.ts";
 import { every } from "../../shared/util/clock.ts";
 import type { Capability, ContainerHooks } from "../capability/capability.ts";
 import { checkedNames, isUp } from "../network/own-service.ts";
+import { BlockedHostLog } from "./blocked-hosts.ts";
 import { currentRows } from "./current-rows.ts";
 import { nameServerFindings } from "./findings.ts";
 import { plainAddress } from "./name-index.ts";
@@ -11,9 +14,12 @@ const CHECK_MS = 10_000;
 
 export const nameServer: Capability = {
   name: "names",
-  start({ kernel, membership, model, clock, logger }) {
+  start({ kernel, membership, model, session, clock, logger }) {
     if (kernel === undefined) return undefined;
-    const server = new NameServer({ kernel, nodeId: membership.nodeId, model, clock, logger });
+    const { report } = session.topics.follow(BLOCKED_HOSTS_TOPIC, () => {});
+    const blocked = new BlockedHostLog(clock, report);
+    const { nodeId } = membership;
+    const server = new NameServer({ kernel, nodeId, model, blocked, clock, logger });
     const ownership = kernel.onOwned((owned) => (owned ? server.start() : void server.stop()));
     const checks = every(clock, CHECK_MS, () => server.check());
     return {
@@ -32,6 +38,7 @@ export const nameServer: Capability = {
       diagnose: ({ asked }) => nameServerFindings(server.status, asked.length > 0),
       async stop(why) {
         checks.cancel();
+        blocked.close();
         ownership.close();
         if (why === "leave") await server.stop();
         else server.release();

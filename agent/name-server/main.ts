@@ -2,6 +2,7 @@
  * The network host's name server: a process in the engine's network namespace. It keeps answering
  * while its agent is down, since tasks continue.
  */
+
 import { randomInt } from "node:crypto";
 import { nameServersOf } from "../../shared/domain/network/resolv-conf.ts";
 import { systemClock } from "../../shared/node/clock.ts";
@@ -18,6 +19,7 @@ import { forwardQuestion } from "./forward-driver.ts";
 import { dnsListeners } from "./listeners-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";
 import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
+import { hostOpener } from "./open-hosts-driver.ts";
 import { openSockets } from "./sockets/sockets-driver.ts";
 
 /** A server without an agent checks at this interval whether any container still needs it. */
@@ -52,6 +54,8 @@ const service = new NameResolver({
   hostResolvers,
   forward: (question, resolvers, transport) =>
     forwardQuestion(question, resolvers, transport, systemClock),
+  open: hostOpener(systemClock),
+  onBlocked: (previewId, name) => tell({ kind: "blocked", previewId, name }),
 });
 
 const listeners = dnsListeners({

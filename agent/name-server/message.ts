@@ -6,6 +6,7 @@ import {
   type OptAnswer,
   RECURSION_AVAILABLE,
 } from "dns-packet";
+import { type IpAddress, parseIpAddress } from "../../shared/util/ip.ts";
 import type { NameRecord } from "./resolve.ts";
 
 export interface Query {
@@ -181,6 +182,17 @@ export function answersQuestion(answer: Buffer, question: Buffer): boolean {
 export function isFailure(answer: Buffer): boolean {
   const code = codeOf(answer);
   return code !== CODES.NOERROR && code !== CODES.NXDOMAIN;
+}
+
+/** Lists the addresses in another server's answer, also those behind an alias. */
+export function addressesIn(answer: Buffer): readonly IpAddress[] {
+  try {
+    return (decode(answer).answers ?? []).flatMap((one) =>
+      one.type === "A" || one.type === "AAAA" ? (parseIpAddress(one.data) ?? []) : [],
+    );
+  } catch {
+    return []; // cut off, so the client asks again over TCP
+  }
 }
 
 export function nameExists(answer: Buffer): boolean {

@@ -26,9 +26,12 @@ interface Asked {
   readonly clock: HandClock;
   /** The servers that received each question. */
   readonly forwarded: string[][];
+  /** The addresses that were opened, and the names that were blocked. */
+  readonly told: unknown[];
 }
 
-function serviceFor(answer?: Buffer): Asked {
+function serviceFor(answer?: Buffer, confinement = undefined): Asked {
+  const told = [];
   const clock = new HandClock();
   const forwarded: string[][] = [];
   const rng = seededRng(7);
@@ -37,6 +40,8 @@ function serviceFor(answer?: Buffer): Asked {
     clock,
     turn: () => rng.below(1000),
     hostResolvers: () => ["192.0.2.53", "10.0.1.2"],
+    open: async (...args) => void told.push(args),
+    onBlocked: (...args) => told.push(args),
     forward: async (_question, resolvers) => {
       forwarded.push(resolvers.map(({ host }) => host));
       return answer;
@@ -58,12 +63,12 @@ function serviceFor(answer?: Buffer): Asked {
         },
       ],
       members: [
-        { ...place, id: "t/n1", taskId: "t", addresses: ["10.0.1.10/24"] },
+        { ...place, id: "t/n1", taskId: "t", addresses: ["10.0.1.10/24"], confinement },
         { ...place, id: "u/n1", taskId: "u", nodeId: "other", addresses: ["10.0.1.11/24"] },
       ],
     }),
   );
-  return { service, clock, forwarded };
+  return { service, clock, forwarded, told };
 }
 
 function read(reply: Buffer | undefined): DecodedPacket & { readonly rcode: string } {
@@ -235,4 +240,27 @@ test.each<[string, readonly (number | undefined)[], string]>([
   if (codes[0] === SILENT) await clock.advance(1_000);
   const packet = read(await reply);
   expect([packet.rcode, packet.id]).toEqual([expected, 9]);
+});
+
+test("a preview's task learns only of open hosts, from the node's own name servers", async () => {
+  const answers = [
+    { type: "CNAME", name: "a.open.example", data: "cdn.example" },
+    { type: "A", name: "cdn.example", data: "198.51.100.7" },
+  ];
+  const { service, forwarded, told } = serviceFor(encode({ type: "response", answers }), {
+    previewId: "p",
+    openHosts: ["*.open.example"],
+  });
+  service.know(T, { programmed: true, resolvers: ["203.0.113.9"] });
+  const ask = (name: string) => service.answer(question(name), UDP);
+  expect(addresses(await ask("web"))).toEqual(["10.0.1.3"]);
+  for (const name of ["Smtp.example.com", "notopen.example"])
+    expect(read(await ask(name)).rcode).toBe("NXDOMAIN");
+  expect(addresses(await ask("a.open.example"))).toContain("198.51.100.7");
+  expect(forwarded).toEqual([["192.0.2.53"]]);
+  expect(told).toEqual([
+    ["p", "smtp.example.com"],
+    ["p", "notopen.example"],
+    ["*.open.example", ["198.51.100.7"]],
+  ]);
 });

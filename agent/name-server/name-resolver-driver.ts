@@ -1,14 +1,16 @@
 /** Answers DNS queries from the index, or forwards them. */
 
 import { isWithin } from "../../shared/domain/network/segments.ts";
+import { entryOpening } from "../../shared/features/previews/open-hosts.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { HostPort } from "../../shared/util/host-port.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { IpAddress } from "../../shared/util/ip.ts";
 import type { NetworkUpdate } from "../network/model.ts";
 import type { DnsTransport } from "./forward-driver.ts";
-import { nameExists, type Query, readQuery, writeReply } from "./message.ts";
-import { NameIndex, plainAddress } from "./name-index.ts";
+import { addressesIn, nameExists, type Query, readQuery, writeReply } from "./message.ts";
+import { NameIndex, plainAddress, plainName } from "./name-index.ts";
 import type { TaskFacts } from "./name-server-protocol.ts";
 import { type Asker, askerOf, resolve, taskAsker } from "./resolve.ts";
 
@@ -26,6 +28,9 @@ export interface NameResolverOptions {
     resolvers: readonly HostPort[],
     transport: DnsTransport,
   ) => Promise<Buffer | undefined>;
+  /** Lets the confined tasks that have this open host connect to the addresses. */
+  readonly open: (host: string, addresses: readonly IpAddress[]) => Promise<void>;
+  readonly onBlocked: (previewId: string, name: string) => void;
 }
 
 export interface Place {
@@ -107,7 +112,12 @@ export class NameResolver {
     if (query.kind === "refused") return query.reply;
     await this.#untilProgrammed(this.#askerAt(place), place);
     // The asker is looked up again, since tasks may have changed during the wait.
-    const asker = this.#askerAt(place);
+    const found = this.#askerAt(place);
+    const [member] = found.taskId === "" ? [] : this.#index.model.membersOf(found.taskId);
+    const confinement = found.confined ? undefined : member?.confinement;
+    const name = plainName(query.name);
+    const openHost = confinement && entryOpening(confinement.openHosts, name);
+    const asker = confinement && openHost === undefined ? { ...found, confined: true } : found;
     const limit = place.transport === "udp" ? query.udpSize : undefined;
     // A container on internal networks may still ask a name server that is on one of them.
     const confined = asker.confined && this.#resolversOf(asker).length === 0;
@@ -118,9 +128,14 @@ export class NameResolver {
       case "no-data":
         return writeReply(query, "NOERROR", []);
       case "no-name":
+        if (confinement && openHost === undefined)
+          this.#options.onBlocked(confinement.previewId, name);
         return writeReply(query, "NXDOMAIN", []);
       case "forward": {
-        const answer = await this.#forward(query, bytes, asker, place.transport);
+        // The task's own choice of a name server could open any address.
+        const from: Asker = openHost === undefined ? asker : { ...asker, taskId: "" };
+        const answer = await this.#forward(query, bytes, from, place.transport);
+        if (openHost !== undefined) await this.#options.open(openHost, addressesIn(answer));
         if (verdict.otherwise === undefined || nameExists(answer)) return answer;
         return writeReply(query, "NOERROR", verdict.otherwise, limit);
       }

@@ -1,4 +1,5 @@
 /** Keeps a name server running in the network host's namespace, and keeps it up to date. */
+
 import { openSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
@@ -11,6 +12,7 @@ import type { KernelAccess } from "../network/choose-network-driver.ts";
 import type { NetworkModel, NetworkUpdate } from "../network/model.ts";
 import { namespaceInode } from "../network/network-namespace-driver.ts";
 import { type ChildEvents, Supervisor } from "../supervisor/supervisor-loop.ts";
+import type { BlockedHostLog } from "./blocked-hosts.ts";
 import type { NameServerStatus } from "./findings.ts";
 import type { FromNameServer, TaskFacts } from "./name-server-protocol.ts";
 import { endNameServers, NameServerProcess, STOP_GRACE_MS } from "./process-driver.ts";
@@ -19,6 +21,7 @@ export interface NameServerOptions {
   readonly kernel: Pick<KernelAccess, "namespace" | "leadQueries" | "hints">;
   readonly nodeId: NodeId;
   readonly model: Pick<NetworkModel, "snapshot">;
+  readonly blocked: Pick<BlockedHostLog, "note">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -155,6 +158,10 @@ export class NameServer {
   #hear(message: FromNameServer): void {
     const { logger } = this.#options;
     if (message.kind === "pong") return;
+    if (message.kind === "blocked") {
+      this.#options.blocked.note(message.previewId, message.name);
+      return;
+    }
     if (message.kind === "warning") {
       logger.warn({}, message.message);
       return;

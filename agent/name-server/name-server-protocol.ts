@@ -26,6 +26,8 @@ export type ToNameServer =
 
 export type FromNameServer =
   | { readonly kind: "pong" }
+  /** A preview's task has looked up a name that is not open to it. */
+  | { readonly kind: "blocked"; readonly previewId: string; readonly name: string }
   | { readonly kind: "warning"; readonly message: string }
   /** `device` is the host's end of the link to the server's sockets. */
   | { readonly kind: "listening"; readonly device: string }

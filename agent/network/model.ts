@@ -97,6 +97,14 @@ export interface NetworkMember {
   readonly hostPorts: readonly Port[];
   /** Those of the task's own spec, which may be older than its service's. */
   readonly routedPorts?: readonly number[];
+  readonly confinement?: Confinement;
+}
+
+/** A preview's task connects only to the containers on its networks, and to these hosts. */
+export interface Confinement {
+  readonly previewId: string;
+  /** See shared/features/previews/open-hosts.ts. */
+  readonly openHosts: readonly string[];
 }
 
 export interface NetworkService {

@@ -253,6 +253,12 @@ function parseMember(row: Unchecked<NetworkMember>, networkOf: Known): NetworkMe
     ...(row.overdue && { overdue: true }),
     hostAddr,
     hostPorts: parsePorts(row.hostPorts),
+    ...(row.confinement && {
+      confinement: {
+        previewId: row.confinement.previewId ?? "",
+        openHosts: row.confinement.openHosts ?? [],
+      },
+    }),
     ...parseRouted(row),
   };
 }

@@ -43,6 +43,8 @@ export interface RunnableTask extends LogDefaults {
   readonly volumeOwners?: Readonly<Record<number, VolumeOwner>>;
   /** The task follows one that has run, so its first health check need not wait for its interval. */
   readonly checksEarly?: true;
+  /** The task is a preview's, and must not start before the node has closed its way out. */
+  readonly isConfined?: true;
   /** Networks that the runtime creates itself. */
   readonly nodeLocalNetworks?: readonly NodeLocalNetwork[];
   /** Absent: the engine knows the spec's networks. */

@@ -16,7 +16,14 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
     ...(wire.keepsUnknownTasks === true && { keepsUnknownTasks: true }),
     specs: (wire.specs ?? []).map(decodeSpec),
     tasks: (wire.tasks ?? []).map(
-      ({ task, specRevision, volumeOwnersJson: owners, checksEarly, followsOtherNode }) => ({
+      ({
+        task,
+        specRevision,
+        volumeOwnersJson: owners,
+        checksEarly,
+        followsOtherNode,
+        isConfined,
+      }) => ({
         task: decodeTask(task ?? {}),
         specRevision: specRevision ?? "",
         ...(owners?.length && {
@@ -24,6 +31,7 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
         }),
         ...(checksEarly === true && { checksEarly }),
         ...(followsOtherNode === true && { followsOtherNode }),
+        ...(isConfined === true && { isConfined }),
       }),
     ),
     removedTasks: (wire.removedTasks ?? []) as TaskId[],

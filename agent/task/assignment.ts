@@ -34,6 +34,7 @@ export interface AssignedTask {
   readonly volumeOwners?: MountOwners;
   /** See `RunnableTask`. */
   readonly checksEarly?: true;
+  readonly isConfined?: true;
   /** The leader knows the image that fits the task's data, so it keeps no image of this node. */
   readonly followsOtherNode?: true;
 }

@@ -63,7 +63,7 @@ interface StopRules {
 }
 
 type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
-type AttachableTask = Pick<RunnableTask, "task" | "spec" | "checksEarly">;
+type AttachableTask = Pick<RunnableTask, "task" | "spec" | "checksEarly" | "isConfined">;
 
 /** What a step reads of the task's loop, and tells it, while the step runs. */
 export interface StepsLoop {

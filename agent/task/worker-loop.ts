@@ -130,9 +130,10 @@ export class TaskWorker {
       hasHeardManagers: () => this.#hasHeardManagers,
       drainsSkipped: () => this.#drains.signal,
       attachable: (id) => {
-        const { task, checksEarly } = this.#assignment.tasks.get(id) ?? {};
+        const { task, checksEarly, isConfined } = this.#assignment.tasks.get(id) ?? {};
         const spec = this.#assignment.specOf(id);
-        return task && { task, spec: spec ?? {}, ...(checksEarly && { checksEarly }) };
+        const marks = { ...(checksEarly && { checksEarly }), ...(isConfined && { isConfined }) };
+        return task && { task, spec: spec ?? {}, ...marks };
       },
       runnable: (id) => ({
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),

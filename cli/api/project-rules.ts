@@ -215,7 +215,7 @@ const REFUSING = [
   {
     id: "outside-host",
     protects: "servers outside the cluster",
-    finds: "let a preview reach an outside host that its stack uses",
+    finds: "let a preview to which all hosts are open reach one that its stack uses",
     instead: "`--set`, or `skep env set --previews`",
   },
 ] as const;

@@ -32,6 +32,7 @@ export interface AssignmentSource {
   volumeOwners?(task: Task, spec: ServiceSpec): Uint8Array | undefined;
   checksEarly?(task: Task, spec: ServiceSpec): boolean;
   asksForImage?(task: Task, spec: ServiceSpec): boolean;
+  isConfined?(task: Task): boolean;
 }
 
 export interface SourceSpec {
@@ -172,6 +173,7 @@ export class AssignmentSet {
         specRevision: after.revision ?? "",
         ...owners,
         ...early,
+        ...(source.isConfined?.(task) && { isConfined: true }),
         ...moved,
       });
     }

@@ -438,6 +438,7 @@ export class LeaderLoop {
       volumeOwners: (task, spec) => volumeOwnersOf(tx, task, spec),
       checksEarly: earlyChecksIn(tx),
       asksForImage: asksForImageIn(tx),
+      isConfined: (task) => Boolean(this.#networks.confined.of(task)?.confinement),
       isRestored: () => [...tx.all("cluster")].some(({ restored }) => restored !== undefined),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),

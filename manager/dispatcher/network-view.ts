@@ -24,6 +24,7 @@ import { connectionsEndAt } from "../orchestrator/failover.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AdmittedEdges } from "./admitted-edges.ts";
 import { ClosedIngress } from "./closed-ingress.ts";
+import { ConfinedTasks } from "./confined-tasks.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
 import { MemberNames } from "./member-names.ts";
@@ -79,6 +80,7 @@ export class NetworkView {
   readonly #edges = new AdmittedEdges();
   readonly #overdue = new OverdueTasks();
   readonly #private = new PrivatePorts();
+  readonly confined: ConfinedTasks = new ConfinedTasks();
   #leadingSince = Number.POSITIVE_INFINITY;
   #volumesWait = false;
   #ingress: NetworkId | undefined;
@@ -87,6 +89,7 @@ export class NetworkView {
 
   load(tx: ReadTx, now: Instant = Number.POSITIVE_INFINITY): void {
     this.#loading = true;
+    this.confined.load(tx);
     for (const cluster of tx.all("cluster")) this.#putCluster(cluster);
     tx.each("network", (network) => this.#putNetwork(network.id, network));
     this.#edges.inherit(tx.all("node"), now);
@@ -100,6 +103,8 @@ export class NetworkView {
 
   note(change: Change): void {
     if (this.#private.note(change)) this.#tellPrivatePorts();
+    if (this.confined.note(change))
+      for (const task of this.#tasks.values()) if (this.confined.of(task)) this.#setMembers(task);
     switch (change.table) {
       case "task":
         this.#putTask((change.after ?? change.before).id, change.after);
@@ -259,7 +264,8 @@ export class NetworkView {
   #setMembers(task: Task): void {
     const node = this.#nodes.get(task.nodeId);
     const ready = this.#serving.isReady(task);
-    const own = node && { ...this.#names.of(task, node), ...this.#overdue.of(task) };
+    const marks = { ...this.#overdue.of(task), ...this.confined.of(task) };
+    const own = node && { ...this.#names.of(task, node), ...marks };
     const names = isStandby(task, node) ? { ...own, standby: true } : own;
     for (const attachment of task.networks) {
       // A node without a network host is unreachable.

@@ -106,7 +106,7 @@ export function keepDatabasesPrivate(
     .map((port) =>
       review.alter({
         name,
-        text: `${name} publishes ${portText(port)}, only to private addresses and the cluster's nodes`,
+        text: `${name} publishes ${portText(port)}, only to private addresses and the cluster's nodes${exceptionOf(earlier.tx, port)}`,
         ahead: {
           skep: `For everybody, publish it as ${entryOf("0.0.0.0", mappingOf(port))}`,
           docker: `For everybody, give the service the label ${labelBinding(spec, "0.0.0.0", mappings)}`,
@@ -121,6 +121,11 @@ function unfilteredNodes(tx: ReadTx, port: PortConfig): readonly Node[] {
   const lacksRules = ({ description }: Node): boolean =>
     port.PublishMode === "host" && description?.runtime === "docker" && !description.networkHost;
   return [...tx.all("node")].filter((node) => tx.level < PRIVATE_PORTS_LEVEL || lacksRules(node));
+}
+
+function exceptionOf(tx: ReadTx, port: PortConfig): string {
+  const names = unfilteredNodes(tx, port).map(hostnameOf);
+  return names.length === 0 ? "" : `, except on ${namesOf(names)}, where nftables does not work`;
 }
 
 export const DATABASE_PORT: ChangeRule = {
@@ -157,13 +162,14 @@ export function openDatabaseNotices({ tx }: Scene): readonly Notice[] {
   return [...tx.all("service")].flatMap((service) =>
     databasePortsOf(service.spec).flatMap((port) => {
       const { spec, owner } = service;
-      const isPrivate = isPrivatePort(service, spec, port);
-      const nodes = isPrivate ? unfilteredNodes(tx, port).map(hostnameOf) : [];
-      if (isPrivate && nodes.length === 0) return [];
-      const where = isPrivate ? ` on ${namesOf(nodes)}, where nftables does not work` : "";
+      const exception = isPrivatePort(service, spec, port) ? exceptionOf(tx, port) : undefined;
+      if (exception === "") return [];
+      const clients = exception
+        ? `to private addresses${exception}`
+        : "to everybody who reaches a node";
       const [local, all] = ["127.0.0.1", "0.0.0.0"].map((one) => entryOf(one, mappingOf(port)));
       const text =
-        `${spec.Name} publishes ${portText(port)}, to everybody who reaches a node${where}. ` +
+        `${spec.Name} publishes ${portText(port)}, ${clients}. ` +
         `Publish it as ${local} for the nodes themselves, or as ${all} if you mean that. ` +
         `The docker CLI needs that entry in the label ${BIND_LABEL.name}.`;
       const services = [serviceSubject(service)];

@@ -189,7 +189,10 @@ describe("a database's port", () => {
     const clients = await clientsForTest(address);
     await clients.store.update((tx) => {
       for (const one of [...tx.all("node")])
-        tx.update("node", { ...one, description: { ...one.description, networkHost } });
+        tx.update("node", {
+          ...one,
+          description: { ...one.description, runtime: "docker", networkHost },
+        });
     });
     const privateOf = (name = "shop_db") => {
       const { spec, ...service } = clients.service(name);

@@ -1,5 +1,7 @@
 /** Tells the teams' stacks that are previews (../features/previews) from the others. */
+
 import type { OwnedStack, Preview, PreviewSettings } from "../../shared/domain/objects.ts";
+import { ALL_HOSTS } from "../../shared/features/previews/open-hosts.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { refuse, show } from "../../shared/util/document.ts";
 import type { ReadTx } from "./types.ts";
@@ -13,6 +15,14 @@ export function isPreview(stack: OwnedStack | undefined): stack is PreviewStack 
 /** False once its removal has begun. A reset only empties it. */
 export function isStaying({ removedMs, isReset }: Preview): boolean {
   return removedMs === undefined || isReset === true;
+}
+
+/** False for a preview that may connect to any host, such as one from before level 8. */
+export function isConfined({
+  isConfined,
+  openHosts,
+}: Pick<Preview, "isConfined" | "openHosts">): boolean {
+  return isConfined === true && !openHosts?.includes(ALL_HOSTS);
 }
 
 /** @param owner as in a service, a network, a secret or a config */

@@ -53,12 +53,13 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a preview", () => {
 
   test("starts on its parent's data, behind a password, and leaves nothing", async () => {
     const built = await hosts.first.engine("images", "-q", "shop");
-    await admin.refused("skep up staging --preview pr-42", /SMTP_HOST names smtp.example.com/);
     admin.write("version", "branch");
-    const report = await admin.ok("skep up staging --preview pr-42 --set SMTP_HOST=mailpit --json");
+    const report = await admin.ok("skep up staging --preview pr-42 --json");
     const host = "web-pr-42.preview.test";
     expect(JSON.parse(report)).toMatchObject({ State: "deployed", URLs: [`https://${host}`] });
     expect.soft(await visit(host)).toBe(`staging.test main\n${host} branch\n`);
+    const lookUp = await admin.try("docker exec staging-pr-42_web.1 nslookup smtp.example.com");
+    expect.soft(lookUp.output).toContain("NXDOMAIN");
     expect.soft(await visit(host, "-o /dev/null -w '%{http_code}'")).toBe("401");
     expect.soft(await hosts.first.engine("images", "-q", "shop")).toBe(built);
     expect.soft(await admin.ok("skep preview ls")).toMatch(/pr-42 +staging +deployed +in 7 days/);
@@ -66,11 +67,6 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a preview", () => {
     admin.write("typo.yaml", "service: {}");
     await admin.refused(`${reset} -f typo.yaml`, /cannot read the project/);
     expect.soft(await visit(host)).toContain("branch");
-    admin.write("gateway.yaml", "services: { web: { extra_hosts: [db=host-gateway] } }");
-    await admin.refused(
-      `${reset} -f compose.yaml -f gateway.yaml`,
-      /extra_hosts names host-gateway/,
-    );
     admin.write("version", "reset");
     await admin.ok(reset);
     expect.soft(await visit(host)).toBe(`staging.test main\n${host} reset\n`);

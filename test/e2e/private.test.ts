@@ -149,10 +149,11 @@ describe.skipIf(unavailable(...HOSTS_NEED, "tcpdump")).each(Object.keys(WAYS))(
         return true;
       });
 
-    test("a laptop's port of the database is refused, until the file says who may reach it", async () => {
+    test("a laptop's port of the database is closed to the world", async () => {
       write("compose.override.yaml", additions("5432:5432"));
-      expect(await job("skep up", 1)).toMatch(/127\.0\.0\.1:5432[\s\S]*0\.0\.0\.0:5432/);
-      expect(await job("skep service ls --quiet")).toBe("");
+      expect(await job("skep up")).toMatch(/only to private addresses.*0\.0\.0\.0:5432/);
+      for (const { station } of servers.machines)
+        expect(await openPorts(servers, station.address)).not.toContain(5432);
       write("compose.override.yaml", additions("127.0.0.1:5432:5432"));
       expect(await job("skep up")).toContain(`https://${SITE}`);
     });

@@ -38,7 +38,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["teams", "team-sequences", "teams-model"],
     tests: [...e2e("access-routes", "login-losses"), ...page("team")],
   },
-  addresses: { onHosts: "skep.publish.address", tests: e2e("networks") },
+  addresses: { onHosts: "skep.publish.address", tests: e2e("networks", "limits") },
   "api-sockets": { onHosts: "skep.api", scenarios: ["api-sockets", "private-access"] },
   audit: { onHosts: "skep audit", tests: e2e("teams") },
   autoscale: {
@@ -123,7 +123,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     paths: ["deploy/stacks/postgres-ha/"],
     tests: conformance("postgres-ha/archive", "postgres-ha/scripts"),
   },
-  previews: { onHosts: "--preview pr-42", scenarios: ["environments"], tests: e2e("previews") },
+  previews: {
+    onHosts: "--preview pr-42",
+    scenarios: ["environments"],
+    tests: e2e("previews", "limits"),
+  },
   problems: {
     onHosts: "[data-problem]",
     scenarios: ["problems", "evidence", "sim-verdict"],

@@ -220,7 +220,10 @@ export class KernelNetwork implements NodeNetwork {
     let refusals = 0;
     for (;;) {
       const endpoints = this.#endpointsInForce(wanted);
-      if (endpoints.length === wanted.length) return planNetworking(endpoints);
+      // A task's rows bring its confinement.
+      const rows = this.#pass.inForce.placesOf.get(runnable.task.id) ?? [];
+      const mayStart = !runnable.isConfined || rows.length >= wanted.length;
+      if (mayStart && endpoints.length === wanted.length) return planNetworking(endpoints);
       signal.throwIfAborted();
       if (bound.aborted) {
         const ids = wanted.map(({ networkId }) => networkId).join(", ");

@@ -15,7 +15,7 @@ export const ANSWERS: CommandText = cmd`answers`;
 
 const DNS = cmd`meta l4proto { tcp, udp } th dport 53`;
 /** The flags of the doctor's probe (../doctor/main.ts). The ingress network has no names. */
-const PROBE = cmd`udp dport 53 @th,80,16 0x1000`;
+export const PROBE: CommandText = cmd`udp dport 53 @th,80,16 0x1000`;
 
 const servedOn = ({ ingress }: NamedOverlay): CommandText => (ingress ? PROBE : DNS);
 

@@ -39,6 +39,7 @@ type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
     Partial<Pick<NetworkMember, "leaving" | "standby" | "standsIn" | "nodeDown" | "routedPorts">>,
+    Pick<NetworkMember, "confinement">,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];
 }

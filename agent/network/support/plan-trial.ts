@@ -101,6 +101,7 @@ function trialTopology(scope: TrialScope): Topology {
       networkHost: at === 0 ? "there" : HERE,
       addresses: [`${base}.${10 + at}`],
       ready: true,
+      confinement: { previewId: "preview", openHosts: ["example.com", "192.0.2.0/24"] },
     })),
   );
   const networks = NETWORKS.map(({ id, vni, base, ingress }) => {

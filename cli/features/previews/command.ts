@@ -26,6 +26,8 @@ interface EnableOptions extends OutputOptions {
   readonly expires?: string;
   readonly share?: readonly string[];
   readonly shareRm?: readonly string[];
+  readonly open?: readonly string[];
+  readonly openRm?: readonly string[];
 }
 
 interface RemoveOptions {
@@ -53,7 +55,13 @@ export function registerPreviews(program: Command, context: CliContext): void {
     .option("--auth <secret:name>", "A secret with the users, from `skep http password`")
     .option("--max <count>", "How many previews the stack may have. Default: 10")
     .option("--expires <duration>", "Remove a preview so long after its last deploy. Default: 7d")
-    .option("--share <variable>", "Let it name an outside host; can be repeated", gather)
+    .option(
+      "--open <host>",
+      "Let previews reach a host, *.DOMAIN, an address, a subnet, or all",
+      gather,
+    )
+    .option("--open-rm <host>", "Take an --open back", gather)
+    .option("--share <variable>", "Let previews reach the hosts in it; can be repeated", gather)
     .option("--share-rm <variable>", "Take a --share back", gather);
   withGrants(withGrants(enable, "", PREVIEW_GRANT_KINDS), "-rm", PREVIEW_GRANT_KINDS)
     .option("--json", "Print the settings as JSON")
@@ -100,6 +108,8 @@ async function enablePreviews(
     RemoveGrants: grantsIn(options, "-rm"),
     SharedVariables: options.share ?? [],
     RemoveSharedVariables: options.shareRm ?? [],
+    ...(options.open && { OpenHosts: options.open }),
+    ...(options.openRm && { RemoveOpenHosts: options.openRm }),
   };
   const path = stackPath(stack, "preview-settings");
   const settings = await context.api().call(path, { method: "POST", body });
@@ -121,6 +131,7 @@ function settingsText(settings: EnabledPreviews): string {
     ["Certificate", TLSSecret === undefined ? "one for each host" : `secret:${TLSSecret}`],
     ["Password", `secret:${AuthSecret}`],
     ["At most", `${Max}, each for ${formatAge(LifetimeSeconds * 1000)} after its last deploy`],
+    ["Open hosts", settings.OpenHosts?.join(", ")],
     ["Shared", settings.SharedVariables.join(", ") || undefined],
     ["Grants", settings.Grants.map(grantOption).join(" ") || undefined],
   ]);

@@ -1,4 +1,5 @@
 /** What `skep up --preview` does around an ordinary deploy. */
+
 import type { Command } from "commander";
 import type {
   OpenedPreview,
@@ -21,6 +22,7 @@ import { followMove } from "../volume-moves/follow-move.ts";
 import { outsideHostsOf } from "./outside-hosts.ts";
 import { awaitRemoval, isLeaving, listPreviews, previewPath } from "./remove-driver.ts";
 import { rewriteProject, rewriteUses } from "./rewrite.ts";
+import { sayBlockedHosts, warnOfAddresses } from "./way-out-driver.ts";
 
 export interface PreviewOptions extends SetOption, ProjectOptions {
   readonly preview?: string;
@@ -116,11 +118,13 @@ async function upPreview(
     }
     // After a removal, an upload or a wait only complains of a stack that it does not know.
     const isRefusal = error instanceof CliError && error.exitCode !== EXIT.unavailable;
-    if (isRefusal && !context.signal.aborted) await requireReport();
+    const left = isRefusal && !context.signal.aborted ? await requireReport() : undefined;
+    if (left?.State === "deployed") await sayBlockedHosts(context, opened, true);
     if (opened.IsCreated) await removeUnused(context, opened);
     throw error;
   }
   const report = await requireReport();
+  await sayBlockedHosts(context, opened, false);
   if (options.json) return given.write(`${JSON.stringify(report, null, 2)}\n`);
   const address =
     report.URLs.join(", ") || "no address, because no service has the label skep.http";
@@ -150,7 +154,8 @@ function rewrite(
 ): ResolvedProject {
   const rewritten = rewriteProject(resolved.project, preview);
   const outside = outsideHostsOf({ ...resolved, ...rewritten }, preview, values);
-  if (outside.size > 0) {
+  if (preview.IsConfined) warnOfAddresses(context, preview, [...outside.values()].flat());
+  else if (outside.size > 0) {
     const remedy = (name: string): string =>
       `Have the file take it from a variable that \`${sh`skep env set -p ${preview.Parent} --previews ${name}`}\` overrides`;
     const text = escapedLine(outsideHostsText(preview.Parent, outside, remedy));

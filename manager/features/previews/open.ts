@@ -1,4 +1,5 @@
 /** The leader's action before each deploy of a preview. It creates the preview, renews it, or begins its reset. */
+
 import type { PreviewSettings } from "../../../shared/domain/objects.ts";
 import type { OpenedPreview } from "../../../shared/features/previews/api.ts";
 import { checkPreviewName, previewStackName } from "../../../shared/features/previews/names.ts";
@@ -7,6 +8,7 @@ import { boolean, conform, list, object, refuse, string } from "../../../shared/
 import type { AnsweringAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import {
+  isConfined,
   isPreview,
   isStaying,
   type PreviewStack,
@@ -34,6 +36,7 @@ import {
 import { markRemoved } from "./removal.ts";
 import { removalWaitsFor, reportPreview, reportSettings } from "./report.ts";
 import { planVariables } from "./variables.ts";
+import { wayOutOf } from "./way-out.ts";
 
 const REQUEST = object({
   Name: string,
@@ -64,7 +67,8 @@ export const openPreview: AnsweringAction<OpenedPreview> = (document) => {
       blocked(`the preview ${Name} of ${settings.id} was removed meanwhile`);
     const reset = stored && (Resets || ResetID) ? planReset(tx, stored, Empty) : undefined;
     const variables = planVariables(tx, settings, Name, Overridden);
-    if (variables.problem !== undefined) blocked(variables.problem);
+    const wayOut = wayOutOf(tx, settings, stored?.preview);
+    if (variables.problem !== undefined && !isConfined(wayOut)) blocked(variables.problem);
     const { stack: found, notes } = stored
       ? reopened(tx, stored, Empty && reset === undefined)
       : create(tx, settings, { name: Name, owner: context.newId(), isEmpty: Empty });
@@ -72,7 +76,7 @@ export const openPreview: AnsweringAction<OpenedPreview> = (document) => {
     const { volumes } = begun ?? found.preview;
     const stack = {
       ...found,
-      preview: { ...found.preview, volumes, expiresMs: now + settings.lifeMs },
+      preview: { ...found.preview, ...wayOut, volumes, expiresMs: now + settings.lifeMs },
     };
     tx.update("ownedStack", stack);
     if (variables.values !== undefined) storeVariables(tx, stack.id, { values: variables.values });

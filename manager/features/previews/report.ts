@@ -7,7 +7,7 @@ import type {
 } from "../../../shared/features/previews/api.ts";
 import { hostsOf } from "../../../shared/features/sites/labels.ts";
 import { timestamp } from "../../api/json.ts";
-import type { PreviewStack } from "../../store/previews.ts";
+import { isConfined, type PreviewStack } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { nameOf } from "../stacks/members.ts";
 import { absentNodes, otherUsers, ownedBy } from "./belongings.ts";
@@ -25,6 +25,7 @@ export function reportPreview(tx: ReadTx, stack: PreviewStack): PreviewReport {
     URLs: [...hosts].sort().map((host) => `https://${host}`),
     CreatedAt: timestamp(meta.createdMs),
     ExpiresAt: timestamp(preview.expiresMs),
+    ...(isConfined(preview) && { IsConfined: true }),
   };
   if (preview.removedMs === undefined) return report;
   const State = preview.isReset ? "resetting" : "removing";
@@ -51,5 +52,6 @@ export function reportSettings(settings: PreviewSettings): PreviewSettingsReport
     LifetimeSeconds: settings.lifeMs / 1000,
     Grants: settings.grants,
     SharedVariables: settings.sharedVariables,
+    OpenHosts: settings.openHosts,
   };
 }

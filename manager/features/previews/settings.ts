@@ -1,4 +1,5 @@
 /** The leader's actions for `skep preview enable` and `disable`. */
+
 import type { Done } from "../../../shared/contract/common.ts";
 import type { PreviewSettings } from "../../../shared/domain/objects.ts";
 import {
@@ -8,6 +9,7 @@ import {
   splitGrant,
 } from "../../../shared/features/access/grants.ts";
 import type { EnabledPreviews } from "../../../shared/features/previews/api.ts";
+import { parseOpenHost } from "../../../shared/features/previews/open-hosts.ts";
 import {
   type HostName,
   isLocalName,
@@ -27,10 +29,17 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { isPreview, isStaying, previewsIn, requireSettings } from "../../store/previews.ts";
+import {
+  isConfined,
+  isPreview,
+  isStaying,
+  previewsIn,
+  requireSettings,
+} from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { changed } from "../access/logins/settings.ts";
 import { ownCertificateOf } from "../sites/certificates/own-certificate.ts";
@@ -39,6 +48,7 @@ import { hasMembers } from "../stacks/members.ts";
 import { planVolumes } from "./data.ts";
 import { reportSettings } from "./report.ts";
 import { planVariables } from "./variables.ts";
+import { wayOutOf } from "./way-out.ts";
 
 const DEFAULT_MAX = 10;
 const DEFAULT_LIFE_MS = 7 * DAY_MS;
@@ -54,6 +64,8 @@ const CHANGE = object({
   RemoveGrants: list(string),
   SharedVariables: list(string),
   RemoveSharedVariables: list(string),
+  OpenHosts: list(string),
+  RemoveOpenHosts: list(string),
 });
 
 export const enablePreviews: AnsweringAction<EnabledPreviews> = (document) => {
@@ -68,6 +80,9 @@ export const enablePreviews: AnsweringAction<EnabledPreviews> = (document) => {
   if (given.ACME && given.TLSSecret !== undefined) refuse("--acme", "expected no --tls beside it");
   const badName = SharedVariables.find((name) => !/^[^\s=]{1,255}$/.test(name));
   if (badName !== undefined) refuse("--share", `${show(badName)}: expected a variable's name`);
+  const [opened = [], closed = []] = [given.OpenHosts, given.RemoveOpenHosts].map((hosts) =>
+    hosts?.map(checkedHost),
+  );
   return (tx, _now, { subject: id }) => {
     const before = tx.get("previewSettings", id);
     if (before === undefined) checkParent(tx, id);
@@ -75,6 +90,7 @@ export const enablePreviews: AnsweringAction<EnabledPreviews> = (document) => {
     const tlsSecret = given.ACME ? undefined : (given.TLSSecret ?? before?.tlsSecret);
     const hadAcme = before?.domain === domain && before.tlsSecret === undefined;
     checkCertificate(tx, domain, tlsSecret, given.ACME === true || hadAcme);
+    const openHosts = changed("OpenHosts", before?.openHosts ?? [], opened, closed, "each preview");
     const settings: PreviewSettings = {
       id,
       meta: before?.meta ?? newMeta(),
@@ -91,9 +107,17 @@ export const enablePreviews: AnsweringAction<EnabledPreviews> = (document) => {
         RemoveSharedVariables,
         "each preview",
       ),
+      ...(openHosts.length > 0 && { openHosts }),
     };
     tx[before ? "update" : "create"]("previewSettings", settings);
-    const problems = [planVariables(tx, settings, "", []), planVolumes(tx, id, id)];
+    for (const stack of previewsIn(tx).filter(({ preview }) => preview.parent === id)) {
+      const preview = { ...stack.preview, ...wayOutOf(tx, settings, stack.preview) };
+      if (!isSame(preview, stack.preview)) tx.update("ownedStack", { ...stack, preview });
+    }
+    const problems = [
+      ...(isConfined(wayOutOf(tx, settings)) ? [] : [planVariables(tx, settings, "", [])]),
+      planVolumes(tx, id, id),
+    ];
     const Warnings = problems.flatMap(({ problem }) => problem ?? []);
     return { answer: { ...reportSettings(settings), Warnings } };
   };
@@ -115,6 +139,11 @@ export const disablePreviews: AnsweringAction<Done> =
     tx.remove("previewSettings", id);
     return { answer: {} };
   };
+
+function checkedHost(text: string): string {
+  const expected = "a host like api.example.com or *.example.com, an address, a subnet, or all";
+  return parseOpenHost(text) ?? refuse("--open", `${show(text)}: expected ${expected}`);
+}
 
 function parsePreviewGrant(text: string): string {
   const grant = parseGrant(text);

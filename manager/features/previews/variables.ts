@@ -23,7 +23,7 @@ interface VariablePlan {
   /** The preview's host for each of the parent's. */
   readonly hosts: ReadonlyMap<string, string>;
   readonly acceptedHosts: readonly string[];
-  /** Says which variables would lead the preview to the parent's outside hosts. */
+  /** Says which variables would lead an unconfined preview to the parent's outside hosts. */
   readonly problem?: string;
 }
 
@@ -71,7 +71,8 @@ export function planVariables(
   if (undecided.length === 0) return { values, hosts, acceptedHosts };
   const remedy = (variable: string): string =>
     `Give previews another value with \`${sh`skep env set -p ${parent} --previews ${variable}`}\``;
-  return { hosts, acceptedHosts, problem: outsideHostsText(parent, new Map(undecided), remedy) };
+  const problem = outsideHostsText(parent, new Map(undecided), remedy);
+  return { values, hosts, acceptedHosts, problem };
 }
 
 function ownVariables(tx: ReadTx, stack: string): readonly Variable[] {

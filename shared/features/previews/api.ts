@@ -20,9 +20,12 @@ export interface PreviewSettingsChange {
   /** The previews get these grants, like `network=mail`. */
   readonly Grants?: readonly string[];
   readonly RemoveGrants?: readonly string[];
-  /** These variables may name hosts outside a preview. */
+  /** The previews may connect to the hosts in these variables. */
   readonly SharedVariables?: readonly string[];
   readonly RemoveSharedVariables?: readonly string[];
+  /** The previews may connect to these: names, `*.DOMAIN`, addresses, subnets, or `all`. */
+  readonly OpenHosts?: readonly string[];
+  readonly RemoveOpenHosts?: readonly string[];
 }
 
 export interface PreviewSettingsReport {
@@ -34,6 +37,8 @@ export interface PreviewSettingsReport {
   readonly LifetimeSeconds: number;
   readonly Grants: readonly string[];
   readonly SharedVariables: readonly string[];
+  /** Absent if empty. */
+  readonly OpenHosts?: readonly string[] | undefined;
 }
 
 export interface EnabledPreviews extends PreviewSettingsReport {
@@ -65,6 +70,8 @@ export interface PreviewReport {
   readonly URLs: readonly string[];
   readonly CreatedAt: string;
   readonly ExpiresAt: string;
+  /** It reaches only its networks and the hosts that an admin has opened. */
+  readonly IsConfined?: boolean;
   /** What keeps its reset or removal from ending. */
   readonly WaitsFor?: readonly string[];
 }

@@ -106,7 +106,7 @@ export function outsideHostsText(
   const named = [...found].map(([name, hosts]) => `${name} names ${hosts.join(" and ")}`);
   const share = sh`skep preview enable ${parent} --share ${first}`;
   return (
-    `${named.join(", ")}. Skep can't isolate a host outside the preview. ` +
+    `${named.join(", ")}. This preview may connect to any host. ` +
     `${remedy(first)}, or have an admin let previews use it: ${share}`
   );
 }

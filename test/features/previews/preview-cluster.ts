@@ -1,6 +1,6 @@
 /** A cluster in one process, with production `shop`, and `staging` whose previews are enabled. */
 import { LeaderWrites } from "../../../manager/control/writes-server.ts";
-import { PREVIEWS } from "../../../manager/features/previews/feature.ts";
+import { removePreviews } from "../../../manager/features/previews/removal-loop.ts";
 import { reportPreview } from "../../../manager/features/previews/report.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
@@ -27,10 +27,14 @@ export const inStack = (stack, name, rest = {}) => ({
   Labels: { [STACK_LABEL]: stack, ...rest.Labels },
 });
 
-export const app = (stack, name, { container, Networks, ...rest } = {}) => ({
-  ...inStack(stack, name, rest),
-  TaskTemplate: { ContainerSpec: { Image: IMAGE, ...container }, Networks },
-});
+export function app(stack, name, { container, Networks, ...rest } = {}) {
+  // A preview's service may not be on a node's default bridge.
+  const usual = stack === STACK && !rest.Labels?.["skep.http"] ? [{ Target: "none" }] : undefined;
+  return {
+    ...inStack(stack, name, rest),
+    TaskTemplate: { ContainerSpec: { Image: IMAGE, ...container }, Networks: Networks ?? usual },
+  };
+}
 
 export const mounting = (Source) => ({ Mounts: [{ Type: "volume", Source, Target: "/data" }] });
 export const base64 = (text) => Buffer.from(text).toString("base64");
@@ -71,7 +75,7 @@ export class PreviewCluster extends MoveCluster {
 
   protected override startMore(ports, signal): void {
     super.startMore(ports, signal);
-    PREVIEWS.actingDuty({ ...ports, views: this.leaderViews }, signal);
+    removePreviews({ ...ports, views: this.leaderViews }, signal);
   }
 
   /** Stores what a good backup leaves. */

@@ -256,7 +256,8 @@ describe("a preview's variables", () => {
     expect(waiting()).toEqual(["KEY"]);
   });
 
-  test("name no outside host unless they are overridden or shared", async () => {
+  test("name no outside host where all are open, unless they are overridden or shared", async () => {
+    await enable({ OpenHosts: ["all"] });
     const outside = {
       SMTP_HOST: "smtp.example.com",
       DB: "postgres://u:pw@10.1.1.1/x",
@@ -273,6 +274,33 @@ describe("a preview's variables", () => {
       "sentry.io",
       "mailpit",
     ]);
+  });
+
+  const openHosts = () => cluster.store.view((tx) => tx.get("ownedStack", STACK).preview.openHosts);
+
+  test("open no host, and refuse no preview, unless an admin has given them", async () => {
+    const values = {
+      RELAY: "[smtp.example.com]:587",
+      DB_HOST_READ: "replica.db.example",
+      OPTIONS: '{"host":"search.example.com","from":"x"}',
+      MEDIA: "s3://shop-media",
+    };
+    await set("staging", values, { IsImport: true });
+    expect(await admin.open()).toMatchObject({ IsConfined: true });
+    expect(openHosts()).toBeUndefined();
+    const { Warnings } = await enable({ SharedVariables: ["RELAY", "DB_HOST_READ", "OPTIONS"] });
+    expect(Warnings).toEqual([]);
+    expect(openHosts()).toEqual(["replica.db.example", "search.example.com", "smtp.example.com"]);
+    await enable({ RemoveSharedVariables: ["DB_HOST_READ", "OPTIONS"] });
+    await set("staging", { RELAY: "10.1.1.1:25", FROM: "a@example.org" }, { ForPreviews: true });
+    await set(STACK, { OWN: "https://own.example.com" });
+    await cluster.store.update((tx) => {
+      const stored = tx.get("stackVariables", "staging");
+      const theirs = { name: "THEIRS", value: "https://a.example", setIndex: 1, login: "team" };
+      tx.update("stackVariables", { ...stored, forPreviews: [...stored.forPreviews, theirs] });
+    });
+    await admin.open();
+    expect(openHosts()).toEqual(["10.1.1.1"]);
   });
 });
 
@@ -291,6 +319,38 @@ describe("an ordinary stack with a preview's name", () => {
 });
 
 describe("previews", () => {
+  test.each(["", "a b", "https://a.example", "a.example:25", "*", "10.0.0.300", "10.0.0.0/33"])(
+    "can't open the host %j",
+    async (host) => {
+      await expect(enable({ OpenHosts: [host] })).rejects.toThrow("expected a host like");
+    },
+  );
+
+  test("use no network of a node, unless all hosts are open", async () => {
+    await enable({ Grants: ["network=bridge"] });
+    await admin.open();
+    const create = (name, Networks) => admin.create("service", app(STACK, name, { Networks }));
+    await expect(create("a", [{ Target: "bridge" }])).rejects.toThrow("--open all");
+    await expect(create("b", [])).rejects.toThrow("--open all");
+    await create("c", [{ Target: "none" }]);
+    await enable({ OpenHosts: ["all"] });
+    await create("a", [{ Target: "bridge" }]);
+  });
+
+  test("from before their confinement keep their way out", async () => {
+    await admin.open();
+    await cluster.store.update((tx) => {
+      const {
+        preview: { isConfined, ...preview },
+        ...stack
+      } = tx.get("ownedStack", STACK);
+      tx.update("ownedStack", { ...stack, preview });
+    });
+    await enable({ OpenHosts: ["a.example"] });
+    expect((await admin.open()).IsConfined).toBeUndefined();
+    expect((await admin.open("pr-43")).IsConfined).toBe(true);
+  });
+
   test("have a cap", async () => {
     await enable({ Max: 1 });
     await admin.open("pr-1");

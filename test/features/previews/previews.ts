@@ -36,7 +36,6 @@ export async function enable(world: World): Promise<void> {
     "skep preview enable staging --domain preview.test --auth secret:users --max 3",
   );
   assert.match(output, /gets the variables of staging and a copy of its data/);
-  await pulls.refused("skep up staging --preview pr-1", /EMAIL_HOST names smtp.example.com/);
   await admin.ok("skep env set -p staging --previews EMAIL_HOST=mailpit");
   await pulls.refused("skep up staging --preview pr-1", /no paused snapshot of staging_data/);
   await pulls.refused("skep up staging", /"staging" is no stack of pulls/);

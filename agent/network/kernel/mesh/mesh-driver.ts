@@ -6,9 +6,10 @@ import { isSame } from "../../../../shared/util/is-same.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { type ListeningPorts, listeningPorts } from "../../../sockets/listening-ports.ts";
 import type { LeftOut } from "../../parse-rows.ts";
-import { cmd, identifier } from "../commands/command-text.ts";
+import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { HostConnections } from "../connections/connections-driver.ts";
+import { reopeningScript } from "../limits/plan-confined.ts";
 import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
 import { emptyTable } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
@@ -85,10 +86,18 @@ export class Mesh {
   }
 
   async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {
-    const restore = plan.table.chains.size > 0 ? () => this.connections.restore(signal) : undefined;
+    const restore = plan.table.chains.size > 0 ? () => this.#restore(plan, signal) : undefined;
     const replaced = REPLACED_TABLES.map((name) => emptyTable(cmd`inet ${identifier(name)}`));
     await this.#tables.write([plan.table, plan.returns, plan.limits, ...replaced], signal, restore);
     this.#plan = plan;
+  }
+
+  async #restore({ limits }: MeshPlan, signal: AbortSignal): Promise<CommandText> {
+    const connections = await this.connections.restore(signal);
+    if (limits.sets.size === 0) return connections;
+    const list = ["list", "table", ...limits.name.split(" ")];
+    const { stdout } = await this.#commands.run("nft", list, signal);
+    return cmd`${connections}${reopeningScript(stdout, limits.sets)}`;
   }
 
   async #accepts({ table, returns }: MeshPlan, signal: AbortSignal): Promise<boolean> {

@@ -11,6 +11,7 @@ import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
 import { isSticky } from "../container/plan-virtual.ts";
 import { limitsTable } from "../limits/limits.ts";
+import { planConfined } from "../limits/plan-confined.ts";
 import { planPrivatePorts } from "../limits/plan-private-ports.ts";
 import { planLost } from "../lost/plan-lost.ts";
 import { MARK_FORWARDED, MARK_MASQUERADED, TABLE } from "../names.ts";
@@ -83,7 +84,10 @@ export const NO_MESH: MeshPlan = {
 export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const { topology, overlays, networkHost } = desired;
   const listed = listPorts(topology, before);
-  const limits = limitsTable([planPrivatePorts(topology.privatePorts, desired.taken)]);
+  const limits = limitsTable([
+    planConfined(overlays, topology, networkHost),
+    planPrivatePorts(topology.privatePorts, desired.taken),
+  ]);
   if (overlays.length === 0) return { ...NO_MESH, ...listed, limits };
   const ingress = overlays.find((overlay) => overlay.ingress);
   const balancer = new Balancer(before.slots, desired.salt);

@@ -64,6 +64,8 @@ const UNDER_US =
  * Ignores the rules that an engine changes with every container.
  */
 export function touchedBy(line: string): "rules" | "other" | undefined {
+  // The name server adds the addresses of previews' open hosts.
+  if (line.startsWith("add element inet skep_limits open_")) return undefined;
   if (OUR_TABLE.test(line)) return "rules";
   return UNDER_US.test(line) ? "other" : undefined;
 }

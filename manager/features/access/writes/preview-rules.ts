@@ -1,13 +1,18 @@
 /** What a preview's service must meet beyond the rules for teams. */
+
+import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import type { PreviewVolume } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { whyBarred } from "../../../../shared/features/previews/labels.ts";
 import { hostSuffix, isHostOfPreview } from "../../../../shared/features/previews/names.ts";
 import { HTTP_LABEL, hostsOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
 import { AUTH_LABEL } from "../../../../shared/features/sites/rule-labels.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
-import { type PreviewStack, requireSettings } from "../../../store/previews.ts";
+import { joinsIngress, networksOf, overlaysOf } from "../../../allocator/needs.ts";
+import { isConfined, type PreviewStack, requireSettings } from "../../../store/previews.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { mayBeSame } from "../../../store/volume-patterns.ts";
 import { binds } from "../../../volumes/home.ts";
@@ -28,6 +33,7 @@ export function checkPreviewService(
     if (why !== undefined) deny(`${labelField(label)}: ${why}`);
   }
   if (hostsOf(spec).length > 0) checkSite(tx, stack, spec);
+  if (isConfined(stack.preview)) checkNetworks(stack, spec);
   const unfilled = (isCheck ? [] : unfilledVolumes(tx, stack)).find(({ name }) =>
     volumesOf(spec).some((one) => mayBeSame(one.name, name)),
   );
@@ -39,6 +45,17 @@ export function checkPreviewService(
 /** A restore gives a volume its home only when all of its data are there. */
 export function unfilledVolumes(tx: ReadTx, { preview }: PreviewStack): readonly PreviewVolume[] {
   return preview.volumes.filter(({ name }) => !binds(tx.get("volumeHome", name)));
+}
+
+/** The nodes confine a task by its addresses on the cluster's networks, so it must have no others. */
+function checkNetworks({ preview }: PreviewStack, spec: ServiceSpec): void {
+  const all = networksOf(spec).filter(({ Target }) => Target !== "none");
+  const isOnOverlays = all.every((one) => overlaysOf([one]).length > 0);
+  const hasNetwork = networksOf(spec).length > 0 || joinsIngress(spec);
+  if (isOnOverlays && hasNetwork && !isHostImage(imageOf(spec))) return;
+  const open = sh`skep preview enable ${preview.parent} --open all`;
+  const problem = `${spec.Name} would use a node's own network, which is a way out of the preview`;
+  deny(`${problem}. Put its container on overlay networks alone, or have an admin run: ${open}`);
 }
 
 function checkSite(tx: ReadTx, { preview }: PreviewStack, spec: ServiceSpec): void {

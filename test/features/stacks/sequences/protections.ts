@@ -105,18 +105,20 @@ async function boundPort(stage: Stage): Promise<void> {
 async function databasePort(stage: Stage): Promise<void> {
   const file = (port: string): string =>
     stage.project("cache", { services: { redis: serving("redis", { ports: [port] }, {}, 6379) } });
-  const ways = /127\.0\.0\.1:6379:6379.*0\.0\.0\.0:6379:6379/;
-  assert.match(await refused(stage.skepIn(file("6379:6379"), "up")), ways);
-  const create = ["service", "create", "-d", "--no-resolve-image", "-p", "6379:6379"];
-  assert.match(await refused(stage.skep(...create, BUSYBOX_IMAGE)), ways);
-  assert.match(await refused(stackDeploy(stage, file("127.0.0.1:6379:6379"), "cache")), ways);
-  assert.doesNotMatch(await ok(stage.skep("service", "ls")), /6379/);
+  const { stdout, stderr } = await stackDeploy(stage, file("127.0.0.1:6379:6379"), "cache");
+  assert.match(stdout + stderr, /only to private addresses.*0\.0\.0\.0:6379:6379/);
+  await expectLocal(stage, 6379);
   await ok(stage.skepIn(file("127.0.0.1:6379:6379"), "up"));
   await expectLocal(stage, 6379);
   await ok(stage.skepIn(file("0.0.0.0:6379:6379"), "up"));
   await expectOpen(stage, 6379);
   assert.equal(await stage.exec("cache_redis", `wget -qO- ${stage.manager.address}:6379`), "redis");
   await ok(stage.skepIn(file("6379:6379"), "up"));
+  await eventually(
+    "the port closes",
+    SOON_MS,
+    async () => (await fromOutside(stage, 6379)) === "000",
+  );
 }
 
 async function password(stage: Stage): Promise<void> {
