@@ -61,7 +61,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     logs: { args: [], minutes: 5 },
     entrusted: { args: seeded, minutes: 7 },
     sequences: { args: [], minutes: 56 },
-    "like-swarm": { args: [], minutes: 4 },
+    "like-swarm": { args: [], minutes: 6 },
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 11 },
     "machine-sequences": { args: [], minutes: 20 },

@@ -12,7 +12,7 @@ export interface Step {
 }
 
 /** `advice` runs the refusal's first command. A step takes the place of the refused one. */
-export type Ahead = "advice" | Step["does"];
+type Ahead = "advice" | Step["does"];
 
 export interface Sequence {
   readonly title: string;
