@@ -28,6 +28,8 @@ export interface HostsOptions {
   readonly hoster?: Hoster;
   /** Puts the data roots on disks that can fail, and that lose unsynced data in a power cut. */
   readonly disks?: DiskLayout;
+  /** The size of each host, which its containers can't exceed. Without it, all share this machine's. */
+  readonly memoryBytes?: number;
 }
 
 /** `describe.skipIf(unavailable(...HOSTS_NEED))` */
@@ -68,8 +70,9 @@ export class Hosts {
         const { engine: kinds = "docker-28", flags = [], orchestrator = "skep" } = options;
         const engine = typeof kinds === "string" ? kinds : (kinds[index] ?? "docker-28");
         const number = index + 1;
-        const { disks } = options;
-        const host = new Host(sandbox, lan, { number, role, engine, flags, orchestrator, disks });
+        const { disks, memoryBytes } = options;
+        const own = { number, role, engine, flags, orchestrator, disks, memoryBytes } as const;
+        const host = new Host(sandbox, lan, own);
         host.program = options.program ?? host.program;
         return host;
       });
@@ -115,6 +118,7 @@ export class Hosts {
   }
 
   stop(): void {
+    for (const host of this.nodes) host.release();
     this.#sandbox.remove();
   }
 

@@ -12,6 +12,7 @@ import { CACHE, debianRoot } from "./debian.ts";
 import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, Station } from "./lan.ts";
+import { HostMemory } from "./memory.ts";
 import { needsReleaseRuntime, releaseRuntime } from "./release-runtime.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
@@ -26,6 +27,7 @@ export interface HostOptions {
   readonly flags: readonly string[];
   readonly orchestrator: Orchestrator;
   readonly disks?: DiskLayout | undefined;
+  readonly memoryBytes?: number | undefined;
 }
 
 /** With "swarm" no skepd runs, and `docker` talks to the engine's own swarm mode. */
@@ -40,6 +42,7 @@ export class Host extends TestNode {
   readonly #engine: EngineName;
   readonly #orchestrator: Orchestrator;
   readonly #disks: Readonly<Partial<Record<DiskUser, Disk>>>;
+  readonly #memory: HostMemory | undefined;
   readonly #releaseRuntime = releaseRuntime();
   #system: System | undefined;
   #daemon: ChildProcess | undefined;
@@ -57,6 +60,21 @@ export class Host extends TestNode {
     this.#orchestrator = options.orchestrator;
     const roots = { skepd: this.plan.dataRoot, engine: this.engineRoot };
     this.#disks = options.disks === undefined ? {} : planDisks(folder, options.disks, roots);
+    const { memoryBytes } = options;
+    if (memoryBytes === undefined) return;
+    if (!options.engine.startsWith("docker")) throw new Error("a memory size needs dockerd");
+    this.#memory = new HostMemory(station.namespace, folder, memoryBytes);
+  }
+
+  /** What the containers of a host with a memory size use. */
+  get usedBytes(): number {
+    if (this.#memory === undefined) throw new Error(`${this.name} has no memory size`);
+    return this.#memory.usedBytes;
+  }
+
+  /** Stops the work that this process does for the host. */
+  release(): void {
+    this.#memory?.powerOff();
   }
 
   get address(): string {
@@ -150,11 +168,13 @@ export class Host extends TestNode {
       resolver: this.#lan.resolver,
     });
     for (const disk of this.#allDisks) disk.mount(this.#system);
+    await this.#memory?.powerOn((file, path) => this.runOk("mount", "--bind", file, path));
   }
 
   /** Devices, firewall rules and /run are lost. With `disks`, so is all that was not synced. */
   powerOff(): void {
     this.#lan.detach(this.station);
+    this.release();
     for (const disk of this.#allDisks) disk.powerOff();
     powerOff(this.folder, [this.namespace]);
     this.#system = undefined;
@@ -179,7 +199,9 @@ export class Host extends TestNode {
     mkdirSync(folder, { recursive: true });
     const socket = engineSocket(this.folder);
     const { enter } = this;
-    this.#daemon = await launchDaemon({ folder, socket, enter, command: command(folder, socket) });
+    const parent = this.#memory ? [`--cgroup-parent=${this.#memory.parent}`] : [];
+    const words = [...command(folder, socket), ...parent];
+    this.#daemon = await launchDaemon({ folder, socket, enter, command: words });
     await this.runOk("ln", "-sf", socket, "/run/docker.sock"); // where stack files expect it
   }
 

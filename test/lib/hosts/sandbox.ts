@@ -138,6 +138,7 @@ export function powerOff(folder: string, hosts: readonly string[]): void {
   for (const namespace of namespaces) removeNamespace(namespace);
   for (const inode of inodes) forgetTunnels(inode);
   for (const id of containers) removeCgroups(id);
+  for (const name of hosts) removeCgroupParent(name);
 }
 
 export function unmountBelow(folder: string): void {
@@ -227,6 +228,13 @@ function removeCgroups(id: string): void {
       if (inodeOf(cgroup) !== undefined) spawnSync("rmdir", [cgroup]);
     }
   }
+}
+
+/** A host with a memory size has one, with the name of its network namespace. */
+function removeCgroupParent(name: string): void {
+  const parents = ["", ...list(CGROUPS)].map((controller) => join(CGROUPS, controller, name));
+  for (const parent of parents.filter((path) => inodeOf(path) !== undefined))
+    spawnSync("find", [parent, "-depth", "-type", "d", "-delete"]);
 }
 
 function inodeOf(path: string): number | undefined {
