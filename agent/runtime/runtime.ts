@@ -179,6 +179,8 @@ export interface UsageSample {
   readonly memoryBytes: number;
   /** Without all that the kernel can reclaim. Absent if the kernel does not tell. */
   readonly ownMemoryBytes?: number | undefined;
+  /** Its pages in swap, which neither of these includes. Absent if it has none. */
+  readonly swapBytes?: number;
   readonly memoryLimitBytes: number;
   readonly networkRxBytes: number;
   readonly networkTxBytes: number;

@@ -36,6 +36,8 @@ export interface UsageLoopOptions {
   readonly readNode: () => Promise<NodeUsage>;
   readonly send: (batch: skep.v1.UsageBatch.$Properties) => void;
   readonly reportOomKills: (id: TaskId, kills: OomKills | undefined) => void;
+  /** Gets each sample of all running tasks. */
+  readonly onSample?: ((samples: readonly UsageSample[]) => void) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly intervalMs?: number;
@@ -83,6 +85,7 @@ export class UsageLoop {
       send(this.#batch(samples, node, this.#sampledMs));
       for (const [id, kills] of this.#oomKills.update(samples, this.#sampledMs))
         reportOomKills(id, kills);
+      this.#options.onSample?.(samples);
       this.#failures = 0;
       clearFailures(LOOP);
     } catch (error) {

@@ -13,6 +13,7 @@ import {
   parseNetworkBytes,
   parseOomKills,
   parseProcCgroup,
+  parseSwapBytes,
   type UsageFiles,
   usageFiles,
 } from "./cgroup.ts";
@@ -31,6 +32,17 @@ export async function findUsageFiles(pid: number, marker: string): Promise<Usage
   const own = await readOptional(`/proc/${pid}/cgroup`);
   if (!own.includes(marker)) return null;
   return containerFiles(CGROUP_ROOT, parseProcCgroup(own), marker);
+}
+
+/** Returns undefined for an engine in a virtual machine, whose numbers name other processes here. */
+export async function findProcessList(
+  pid: number,
+  containerId: string,
+): Promise<string | undefined> {
+  const text = await readOptional(`/proc/${pid}/cgroup`);
+  if (!text.includes(containerId)) return undefined;
+  const { v1, v2 } = parseProcCgroup(text);
+  return `${CGROUP_ROOT}${v1.has("pids") ? `/pids${v1.get("pids")}` : v2}/cgroup.procs`;
 }
 
 /** Adds the traffic of the process's network. Returns null if the process or the cgroup is gone. */
@@ -65,11 +77,14 @@ async function readFiles(
   const { read, write } = parseIo(io ?? "");
   const { rx, tx } = parseNetworkBytes(network);
   const oomKills = parseOomKills(readCounterOrEmpty(files.memoryEvents));
+  const swap = files.swap === files.memoryStat ? stat : readCounterOrEmpty(files.swap);
+  const swapBytes = parseSwapBytes(swap ?? "");
   return {
     taskId,
     cpuSeconds: parseCpuSeconds(cpu ?? ""),
     memoryBytes: parseMemoryBytes(memory ?? "", stat ?? ""),
     ownMemoryBytes: ownMemoryOf((name) => field(stat ?? "", name)),
+    ...(swapBytes > 0 && { swapBytes }),
     memoryLimitBytes: parseMemoryLimit(limit ?? ""),
     networkRxBytes: rx,
     networkTxBytes: tx,

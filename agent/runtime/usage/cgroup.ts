@@ -44,6 +44,7 @@ const FILES = {
   cpu: { controller: "cpuacct", v1: "cpuacct.usage", v2: "cpu.stat" },
   memory: { controller: "memory", v1: "memory.usage_in_bytes", v2: "memory.current" },
   memoryStat: { controller: "memory", v1: "memory.stat", v2: "memory.stat" },
+  swap: { controller: "memory", v1: "memory.stat", v2: "memory.swap.current" },
   memoryLimit: { controller: "memory", v1: "memory.limit_in_bytes", v2: "memory.max" },
   memoryEvents: { controller: "memory", v1: "memory.oom_control", v2: "memory.events" },
   io: { controller: "blkio", v1: "blkio.throttle.io_service_bytes_recursive", v2: "io.stat" },
@@ -106,6 +107,11 @@ const OWN_MEMORY = [
 export function ownMemoryOf(entry: (name: string) => number | undefined): number | undefined {
   const parts = OWN_MEMORY.flatMap((name) => entry(`total_${name}`) ?? entry(name) ?? []);
   return parts.length === 0 ? undefined : parts.reduce((sum, bytes) => sum + bytes);
+}
+
+/** Parses `memory.swap.current`, or version 1's `memory.stat`. */
+export function parseSwapBytes(text: string): number {
+  return field(text, "total_swap") ?? number(text);
 }
 
 /** Returns the memory in use without the inactive file cache, as the docker CLI does. */

@@ -12,7 +12,7 @@ export async function readSessionUsage(
   session: number,
 ): Promise<UsageSample | null> {
   const entries = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
-  let [pids, ticks, pages, ownKibibytes] = [0, 0, 0, 0];
+  let [pids, ticks, pages, ownKibibytes, swapKibibytes] = [0, 0, 0, 0, 0];
   for (const entry of entries) {
     const stat = await readFile(`/proc/${entry}/stat`, "utf8").catch(() => "");
     // The list starts at the third field, because the second may hold spaces and brackets.
@@ -26,6 +26,7 @@ export async function readSessionUsage(
     for (const [, size] of status.matchAll(/^Rss(?:Anon|Shmem):\s+(\d+)/gm)) {
       ownKibibytes += Number(size);
     }
+    swapKibibytes += Number(/^VmSwap:\s+(\d+)/m.exec(status)?.[1] ?? 0);
   }
   if (pids === 0) return null;
   return {
@@ -33,6 +34,7 @@ export async function readSessionUsage(
     cpuSeconds: ticks / TICKS_PER_SECOND,
     memoryBytes: pages * PAGE_BYTES,
     ownMemoryBytes: ownKibibytes > 0 ? ownKibibytes * 1024 : undefined,
+    ...(swapKibibytes > 0 && { swapBytes: swapKibibytes * 1024 }),
     memoryLimitBytes: 0,
     networkRxBytes: 0,
     networkTxBytes: 0,

@@ -33,8 +33,10 @@ export interface StartOptions<Stdio>
 /**
  * What each rank adds to a process's OOM score. A user's program is like a container. Bulk work
  * grows with the user's data and can be repeated, so the kernel must kill it before any task.
+ * The kernel adds the process's thousandths of the memory, so a task with data that is smaller than
+ * 80% of the machine outlasts every task without.
  */
-export const OOM_SCORES = { task: 0, bulk: 1000 } as const;
+export const OOM_SCORES = { task: 0, taskWithoutData: 800, bulk: 1000 } as const;
 export type Rank = keyof typeof OOM_SCORES;
 
 /**

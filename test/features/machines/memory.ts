@@ -72,7 +72,7 @@ export const MEMORY: Sequences = {
           10_000,
           async () => read(`/proc/${build}/oom_score_adj`) === "1000\n" || undefined,
         );
-        assert.equal(read(`/proc/${task}/oom_score_adj`), "0\n");
+        assert.equal(read(`/proc/${task}/oom_score_adj`), "800\n");
         writeFileSync(`${CGROUP}/cgroup.procs`, build);
         const { code, stderr } = await deploy;
         assert.equal(code, 1);

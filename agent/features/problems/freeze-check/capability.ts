@@ -1,8 +1,9 @@
 /** Tells the leader which running tasks are paused, or stopped by a signal. */
 import { FROZEN_TASKS_TOPIC } from "../../../../shared/features/problems/frozen-topic.ts";
 import type { Capability } from "../../../capability/capability.ts";
+import { findProcessList } from "../../../runtime/usage/cgroup-usage-driver.ts";
 import { checkFreezes } from "./freeze-check-loop.ts";
-import { findProcessList, isStopped } from "./stopped-driver.ts";
+import { isStopped } from "./stopped-driver.ts";
 
 export const freezeCheck: Capability = {
   name: "freeze-check",

@@ -1,20 +1,8 @@
 /** Asks the kernel whether a signal like SIGSTOP keeps a container from working. */
-import { parseProcCgroup } from "../../../runtime/usage/cgroup.ts";
 import { readCounterOrEmpty, readKernelFile } from "../../../runtime/usage/kernel-file-driver.ts";
 
 /** A listening socket whose queue of connections is not empty, as a line of `/proc/net/tcp`. */
 const WAITING = / 0A [0-9A-F]{8}:(?!0{8})/;
-
-/** Returns undefined for an engine in a virtual machine, whose numbers name other processes here. */
-export async function findProcessList(
-  pid: number,
-  containerId: string,
-): Promise<string | undefined> {
-  const text = await readKernelFile(`/proc/${pid}/cgroup`).catch(nothing);
-  if (!text.includes(containerId)) return undefined;
-  const { v1, v2 } = parseProcCgroup(text);
-  return `/sys/fs/cgroup${v1.has("pids") ? `/pids${v1.get("pids")}` : v2}/cgroup.procs`;
-}
 
 /**
  * True if all processes are stopped, or if the server is and connections wait for it. The server is
