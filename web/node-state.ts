@@ -30,6 +30,8 @@ export function nodeState(node: LiveNode, problems: readonly NodeProblem[]): Nod
     return { word: "Engine down", tone: "critical", isSilent: false };
   const disk = own.find(({ kind }) => kind === "disk");
   if (disk !== undefined) return { word: "Low on disk", tone: disk.severity, isSilent: false };
+  if (own.some(({ kind }) => kind === "memory"))
+    return { word: "Low on memory", tone: "warning", isSilent: false };
   if (node.availability === "active") return { word: "Ready", tone: "good", isSilent: false };
   const word = node.availability === "drain" ? "Drained" : "Paused";
   return { word, tone: "idle", isSilent: false };

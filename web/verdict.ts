@@ -77,6 +77,7 @@ const NODE_KINDS: readonly ProblemKind[] = [
   "second-cluster",
   "engine",
   "disk",
+  "memory",
   "lost-rules",
   "stalled-writes",
   "failing-disk",

@@ -11,12 +11,14 @@
  * While the machine still answers, the only writer of a shared storage gets none (`Plan.givesUpAt`).
  */
 
+import { FAILOVER_LABEL } from "../../shared/domain/labels/failover-label.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { absenceOf, isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
+import { writesData } from "../../shared/domain/specs/writes-data.ts";
 import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
@@ -27,7 +29,6 @@ import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx, ReadTx } from "../store/types.ts";
 import { mayWriteTwice, SILENCE_IT } from "../volumes/sole-writers.ts";
 import { type TieFacts, tieFactsOf, waitsForData } from "../volumes/ties.ts";
-import { FAILOVER_LABEL } from "./labels.ts";
 import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
 
 export interface FailoverContext {
@@ -67,11 +68,6 @@ export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number 
   const replicas = rangeOf(spec)?.max ?? replicasOf({ spec }, 1);
   const isPatient = isJob(modeOf(spec)) || replicas < 2;
   return isPatient && absence === "silent" ? PATIENT_MS : 0;
-}
-
-export function writesData({ TaskTemplate: template }: ServiceSpec): boolean {
-  const mounts = template?.ContainerSpec?.Mounts ?? [];
-  return mounts.some(({ Type, ReadOnly }) => Type !== "tmpfs" && ReadOnly !== true);
 }
 
 export function hasWriter(tx: ReadTx, { id }: Node): boolean {

@@ -4,10 +4,10 @@ import {
   SERVE_LABEL,
   STANDBY_LABEL,
 } from "../../shared/domain/labels/check-labels.ts";
+import { FAILOVER_LABEL } from "../../shared/domain/labels/failover-label.ts";
 import { DURATION, type Label, lacks } from "../../shared/domain/labels/service-labels.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { respellDuration } from "../../shared/util/duration.ts";
 import type { Unclear } from "../../shared/util/typed-text.ts";
 
 export type CanarySize = { readonly tasks: number } | { readonly percent: number };
@@ -59,15 +59,6 @@ export const UPDATE_TIMEOUT_LABEL: Label<number> = {
   misplaced: needsUpdates,
   about:
     "An update ends [when it is stuck](../guides/updates.md#updates-that-are-stuck) for that long.",
-};
-
-export const FAILOVER_LABEL: Label<number | "never"> = {
-  name: "skep.failover",
-  expected: `never, or ${DURATION.expected}`,
-  examples: ["3s", "5m", "never"],
-  parse: (text) => (text === "never" ? text : DURATION.parse(text)),
-  respell: (text) => (/^(?:never|off|false|no)$/i.test(text) ? "never" : respellDuration(text)),
-  about: "The tasks [wait for a lost node](../guides/failover.md#choosing-the-wait) for that long.",
 };
 
 export const ORCHESTRATOR_LABELS: readonly Label[] = [

@@ -198,16 +198,17 @@ export function planReaping(plan: Plan, slot: Slot): void {
   const past = kept.slice(0, -1).filter((task) => isPast(task) && isOver(task));
   const working = past.length === 0 ? undefined : lastWorking(plan, slot.key);
   const proof = working && lastProven(plan, service, slot.tasks);
-  // It tells the scheduler which room the slot keeps.
-  const isBetween = past.length > 0 && keepsRoom(service.spec) && !kept.some(isOnNode);
+  // It tells the scheduler which room the slot keeps, and on which node it may always start again.
+  const isBetween = past.length > 0 && !isJob(mode) && !kept.some(isOnNode);
   const left = isBetween ? past.findLast(hasLeftRoom) : undefined;
   // It tells which image fits the data, however many successors fail to start.
   const last = past.length === 0 ? undefined : kept.findLast(hasRun);
   const writer = last && past.includes(last) && isUnpinnedWriter(last, service.spec) && last;
-  const needed = [working, proof, left, writer];
+  const needed = [working, proof, keepsRoom(service.spec) && left, writer];
   const ended = past.filter((task) => !needed.includes(task) && !task.runsAgain);
   const limit = historyLimitOf(service.spec, plan.context.historyLimit);
-  for (const task of ended.slice(0, Math.max(0, ended.length + 1 - limit))) remove(task);
+  const surplus = ended.slice(0, Math.max(0, ended.length + 1 - limit));
+  for (const task of surplus) if (task !== left) remove(task);
 }
 
 function isOver(task: Task): boolean {

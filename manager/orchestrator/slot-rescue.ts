@@ -3,18 +3,19 @@
  * its replacement is healthy. If the disk recovers first, the replacement goes (`planSurplus`).
  */
 
+import { FAILOVER_LABEL } from "../../shared/domain/labels/failover-label.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { hasFailingEngineDisk } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
+import { writesData } from "../../shared/domain/specs/writes-data.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { DutyView } from "../topics/duty-views.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
-import { AT_ONCE, NEVER, writesData } from "./failover.ts";
-import { FAILOVER_LABEL } from "./labels.ts";
+import { AT_ONCE, NEVER } from "./failover.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isLost, shouldRestart } from "./policy.ts";
 import type { Slot } from "./service-view.ts";

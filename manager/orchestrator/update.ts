@@ -5,6 +5,7 @@ import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
+import { lacksMemory } from "../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
@@ -144,7 +145,13 @@ function startingTasks(plan: Plan, service: Service): ReadonlyMap<string, TaskId
 }
 
 function isOnItsWay(service: Service, task: Task): boolean {
-  return compareTaskStates(task.status.state, "running") <= 0 && !hasArrived(service, task);
+  const isEarly = compareTaskStates(task.status.state, "running") <= 0;
+  return isEarly && !hasArrived(service, task) && !hasNoRoom(task);
+}
+
+/** Such a replica waited before the update too, and must not hold up the others. */
+function hasNoRoom({ status }: Task): boolean {
+  return status.state === "pending" && lacksMemory(reasonOf(status));
 }
 
 /** Whether the task is bound to a node that is down. */
@@ -320,6 +327,8 @@ function settle(input: Input, slot: Slot, task: Task): void {
   }
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
   if (!gone && isOnItsWay(service, task)) return;
+  const isIdle = (one: Task): boolean => !isAtWork(one) || plan.isGivenUp(one);
+  if (hasNoRoom(task) && !(slot.tasks.every(isIdle) && stopOutdated(plan, slot))) return;
   // Start-first: the old tasks may stop now.
   const relieves = task.status.state === "running" || hasEndedWell(plan, service, run, task);
   if (relieves && !gone && (keepsOldTask(plan, input, slot, task) || !stopOutdated(plan, slot)))

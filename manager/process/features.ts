@@ -22,6 +22,7 @@ import { ENCRYPTION } from "../features/encryption/feature.ts";
 import { IMAGE_COPIES } from "../features/image-copies/feature.ts";
 import { IMAGE_VOLUMES } from "../features/image-volumes/feature.ts";
 import { LOGS } from "../features/logs/feature.ts";
+import { MEMORY } from "../features/memory/feature.ts";
 import { MIGRATION } from "../features/migration/feature.ts";
 import { MONITORING } from "../features/monitoring/feature.ts";
 import { NOTIFY } from "../features/notify/feature.ts";
@@ -90,6 +91,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   PREVIEWS,
   AUTOSCALE,
   PROBLEMS,
+  MEMORY,
   SUCCESSION,
   LATE_REBOOTS,
   MIGRATION,

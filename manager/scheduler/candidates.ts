@@ -15,6 +15,12 @@ export interface GroupLoad {
   readonly faulty: ReadonlyMap<number, number> | undefined;
   /** 0: no limit. */
   readonly maxReplicas: number;
+  /** Leaves out the nodes of which this is false. A placement must not make it true. */
+  readonly hasRoom?: ((node: SchedulerNode) => boolean) | undefined;
+}
+
+export interface NodeSource {
+  next(): SchedulerNode | undefined;
 }
 
 export class Candidates {
@@ -28,8 +34,11 @@ export class Candidates {
     this.#pool = pool;
     this.#load = load;
     this.#nodes = nodes;
-    const { tasks, faulty } = load;
-    this.#scan = pool.scan((slot) => tasks.has(slot) || (faulty?.has(slot) ?? false));
+    const { tasks, faulty, hasRoom } = load;
+    const isUsed = (slot: number): boolean => tasks.has(slot) || (faulty?.has(slot) ?? false);
+    this.#scan = pool.scan(
+      hasRoom ? (slot) => isUsed(slot) || !hasRoom(nodes[slot] as SchedulerNode) : isUsed,
+    );
   }
 
   /** Place on the node before the next call. */
@@ -50,9 +59,9 @@ export class Candidates {
   }
 
   #takes(node: SchedulerNode): boolean {
-    const { maxReplicas, tasks } = this.#load;
+    const { maxReplicas, tasks, hasRoom } = this.#load;
     if (maxReplicas > 0 && (tasks.get(node.slot) ?? 0) >= maxReplicas) return false;
-    return this.#pool.fits(node);
+    return this.#pool.fits(node) && (hasRoom?.(node) ?? true);
   }
 
   #rankUsed(): Heap<SchedulerNode> {

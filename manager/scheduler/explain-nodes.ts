@@ -6,8 +6,11 @@ import type { Task } from "../../shared/domain/objects.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
+import { formatTrimmedBytes } from "../../shared/util/size.ts";
 import { needsOf } from "../volumes/claim.ts";
 import { isAt } from "../volumes/home.ts";
+import { mustStart } from "./memory-choice.ts";
+import { missingOn } from "./refusals.ts";
 import { comesBefore, type SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { branchOf } from "./spread-tree.ts";
@@ -36,12 +39,16 @@ function answersFor(view: SchedulerView, task: Task, now: Instant): readonly Nod
   const input = { view, task, requirements, needs };
   const { homes, waits } = bondsOf(input);
   const writer = task.nodeId === "" ? writerReason(input) : undefined;
+  const ownId = task.nodeId || view.memory.ownNodeOf(task);
+  const mayWait = homes.length === 0 && !mustStart(view, task);
   const candidates = nodes.map((node): Candidate => {
     const away = homes.find((home) => !isAt(home, node.node.id, view.volumes.nodeOf));
     const refusal =
       waits && away !== undefined
         ? `${titleOf(away.id)} is on ${away.hostname}`
-        : (refusalOf(input, node) ?? (writer && "an earlier task may still write its volume"));
+        : (refusalOf(input, node) ??
+          (writer && "an earlier task may still write its volume") ??
+          (mayWait && node.node.id !== ownId ? shortageOn(view, task, node) : undefined));
     const failures = faulty?.get(node.slot) ?? 0;
     const spread = branches(node);
     const sickness = sicknessOf(node.node);
@@ -50,6 +57,7 @@ function answersFor(view: SchedulerView, task: Task, now: Instant): readonly Nod
       order: [
         Number(away !== undefined),
         Number(node.isSick),
+        missingOn(view, task, node),
         ...spread.map(({ tasks }) => tasks),
         failures,
         ours(node),
@@ -71,6 +79,13 @@ function answersFor(view: SchedulerView, task: Task, now: Instant): readonly Nod
   const refused = answers.filter(({ Refusal }) => Refusal !== undefined);
   const fitting = answers.filter(({ Refusal }) => Refusal === undefined);
   return [...fitting, ...refused.sort((a, b) => (a.Node < b.Node ? -1 : 1))];
+}
+
+function shortageOn(view: SchedulerView, task: Task, node: SchedulerNode): string | undefined {
+  const missingBytes = missingOn(view, task, node);
+  if (missingBytes === 0) return undefined;
+  const needed = formatTrimmedBytes(view.memory.sizeOf(task).startBytes);
+  return `it lacks ${formatTrimmedBytes(missingBytes)} of memory for a task that uses ${needed}`;
 }
 
 /** The service's tasks in each branch of the spread preferences, level by level. */

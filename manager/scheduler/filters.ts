@@ -22,9 +22,10 @@ import { CONTAINER_FILTER, DEVICE_FILTER } from "./device-filters.ts";
 import { hasEnough } from "./generic-resources.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 
-/** A filter's name, or `maxReplicas`: the service's own limit. */
+/** A filter's name, `maxReplicas` for the service's own limit, or `memory` for measured room. */
 export type Rejection = FilterName;
 const MAX_REPLICAS: Rejection = "maxReplicas";
+const MEMORY: Rejection = "memory";
 
 /** What a task takes of a node. */
 export interface Room {
@@ -190,7 +191,7 @@ export type RejectionCounts = ReadonlyMap<Rejection, number>;
 
 /** The most frequent is first. */
 export function refusalsOf(counts: RejectionCounts): readonly NodeRefusal[] {
-  return [...FILTERS.map(({ name }) => name), MAX_REPLICAS]
+  return [...FILTERS.map(({ name }) => name), MAX_REPLICAS, MEMORY]
     .map((filter) => ({ filter, nodes: counts.get(filter) ?? 0 }))
     .filter(({ nodes }) => nodes > 0)
     .sort((a, b) => b.nodes - a.nodes);

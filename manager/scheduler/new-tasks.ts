@@ -35,7 +35,7 @@ export function decideNew(
     status.state === "pending" && nodeId === "" && !view.volumes.follows(serviceId);
   if (view.pending.size > 0 || view.preassigned.size > 0 || !tasks.every(goesAnywhere)) return [];
   for (const task of tasks) view.putTask(task, now);
-  view.kept.refresh();
+  view.refresh();
   const placements = [...view.pending].flatMap(
     (group) => placer.placeInFreeRoom(group, tasks.length, now, false).placements,
   );

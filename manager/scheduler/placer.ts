@@ -13,12 +13,14 @@ import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type Claim, claimsOf, needsOf } from "../volumes/claim.ts";
 import { holdReason } from "../volumes/moving.ts";
-import { Candidates, type GroupLoad } from "./candidates.ts";
-import { type Rejection, refusalsOf, rejectionOf } from "./filters.ts";
+import { Candidates, type GroupLoad, type NodeSource } from "./candidates.ts";
+import { rejectionOf } from "./filters.ts";
 import { choose } from "./generic-resources.ts";
 import { Vacancies } from "./in-place.ts";
+import { MemoryChoice, mustStart } from "./memory-choice.ts";
 import { Pool } from "./pool.ts";
 import type { PendingGroup, TaskRecord } from "./records.ts";
+import { missingOn, noNodeError } from "./refusals.ts";
 import type { RequirementClass, Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
@@ -67,8 +69,9 @@ interface Batch {
   readonly orSick: boolean;
 }
 
-interface NodeSource {
-  next(): SchedulerNode | undefined;
+interface NodeChoice {
+  /** Place the task on the node before the next call. */
+  nodeFor(task: Task): SchedulerNode | undefined;
 }
 
 function wellAnd(test: NodeTest | undefined): NodeTest {
@@ -119,7 +122,7 @@ export class Placer {
     this.#explanations.clear();
     this.#vacancies = undefined;
     this.#view.journal.trim(1024 + 2 * this.#view.nodeCount);
-    this.#view.kept.refresh();
+    this.#view.refresh();
     const { volumes } = this.#view;
     volumes.touched.clear();
     if (volumes.revision !== this.#volumesRevision) this.#view.retryAll();
@@ -217,14 +220,35 @@ export class Placer {
     const { group, requirements, records, limit, now } = batch;
     if (this.#view.volumes.follows(group.service.id)) return this.#placeWithVolumes(batch);
     const placements: TaskPlacement[] = [];
-    const candidates = this.#candidates(batch);
+    const choice = this.#choice(batch);
+    let exhausted = false;
     for (const record of records) {
       if (placements.length === limit) return { placements, exhausted: false };
-      const node = candidates.next();
-      if (node === undefined) return { placements, exhausted: true };
-      placements.push(this.#assign(record, node, requirements, now));
+      const node = choice.nodeFor(record.task);
+      if (node !== undefined) placements.push(this.#assign(record, node, requirements, now));
+      // Measured room may hold back one task of a group, and not the next.
+      else if (this.#view.memory.sizeOf(record.task).isMeasured) exhausted = true;
+      else return { placements, exhausted: true };
     }
-    return { placements, exhausted: false };
+    return { placements, exhausted };
+  }
+
+  /** @param test limits the choice to some nodes */
+  #choice(batch: Batch, test?: NodeTest): NodeChoice {
+    const view = this.#view;
+    const { group, requirements, now, orSick } = batch;
+    const load = this.#loadOf(group, requirements, now);
+    if (!view.memory.isInUse) {
+      const source = this.#candidates(batch, load, test);
+      return { nodeFor: () => source.next() };
+    }
+    return new MemoryChoice({
+      view,
+      requirements,
+      load,
+      candidates: (hasRoom) => this.#candidates(batch, { ...load, hasRoom }, test),
+      accepts: test ?? ((node) => orSick || !node.isSick),
+    });
   }
 
   #assign(
@@ -251,7 +275,7 @@ export class Placer {
       return { placements, exhausted: false };
     let retryAt: Instant | undefined;
     /** Valid until a task takes a node that it did not offer. */
-    let candidates: NodeSource | undefined;
+    let candidates: NodeChoice | undefined;
     for (const record of records) {
       if (placements.length === limit) return { placements, exhausted: false };
       const { task } = record;
@@ -264,12 +288,11 @@ export class Placer {
         if (choice.until !== undefined) retryAt = Math.min(choice.until, retryAt ?? Infinity);
         continue;
       }
-      let node =
-        choice.kind === "node" ? choice.node : this.#best(group, requirements, choice.tests, now);
+      let node = choice.kind === "node" ? choice.node : this.#best(batch, task, choice.tests);
       if (node !== undefined) candidates = undefined;
       else {
-        candidates ??= this.#candidates(batch);
-        node = candidates.next();
+        candidates ??= this.#choice(batch);
+        node = candidates.nodeFor(task);
       }
       if (node === undefined) continue;
       record.reason = holdReason(view.volumes, task, node.node.id);
@@ -287,17 +310,9 @@ export class Placer {
   }
 
   /** The best node that passes the first of the tests that any node passes; a well one if it can. */
-  #best(
-    group: PendingGroup,
-    requirements: Requirements,
-    tests: readonly NodeTest[],
-    now: Instant,
-  ): SchedulerNode | undefined {
+  #best(batch: Batch, task: Task, tests: readonly NodeTest[]): SchedulerNode | undefined {
     for (const test of tests.flatMap((one) => [wellAnd(one), one])) {
-      const pool = new Pool(this.#view, requirements.class, test);
-      pool.sync();
-      const load = this.#loadOf(group, requirements, now);
-      const node = new Candidates(pool, load, this.#view.nodes).next();
+      const node = this.#choice(batch, test).nodeFor(task);
       if (node !== undefined) return node;
     }
     return undefined;
@@ -314,7 +329,11 @@ export class Placer {
     // The orchestrator removes the task.
     if (node === undefined || requirements === undefined) return undefined;
     const ours = this.#view.tasksOn(task.serviceId, node.slot);
-    const rejection = rejectionOf(requirements.class, node, ours, requirements.maxReplicas);
+    // A rebalance chose the node some time ago. The task that it moves runs on meanwhile.
+    const isMove = task.replaces !== undefined && task.slot > 0 && task.desiredState === "running";
+    const rejection =
+      rejectionOf(requirements.class, node, ours, requirements.maxReplicas) ??
+      (isMove && missingOn(this.#view, task, node) > 0 ? "memory" : undefined);
     const whyNot =
       this.#view.waitsFor(task.serviceId) ??
       holdReason(this.#view.volumes, task, task.nodeId) ??
@@ -336,26 +355,24 @@ export class Placer {
     if (group.service.waitsFor !== undefined) return group.service.waitsFor;
     const requirements = this.#view.requirementsOfGroup(group);
     if (requirements === undefined) return undefined;
-    const limited = requirements.maxReplicas > 0;
+    const limited = requirements.maxReplicas > 0 || this.#extraOf(group) !== undefined;
     const key = limited ? `${group.specKey} ${requirements.class.key}` : requirements.class.key;
     return cached(this.#explanations, key, () => this.#refusals(group, requirements));
   }
 
   #refusals(group: PendingGroup, requirements: Requirements): TaskError {
-    const refusals = refusalsOf(this.#countRejections(group, requirements));
-    return taskError({ kind: "no-node", refusals });
+    return noNodeError(this.#view, requirements, group.service.tasks, this.#extraOf(group));
   }
 
-  #countRejections(group: PendingGroup, requirements: Requirements): Map<Rejection, number> {
-    const counts = new Map<Rejection, number>();
-    const { tasks } = group.service;
-    for (const node of this.#view.nodes) {
-      if (node === undefined) continue;
-      const ours = tasks.get(node.slot) ?? 0;
-      const rejection = rejectionOf(requirements.class, node, ours, requirements.maxReplicas);
-      if (rejection !== undefined) counts.set(rejection, (counts.get(rejection) ?? 0) + 1);
+  /** Returns a task of the group that measured room may hold back. */
+  #extraOf({ tasks }: PendingGroup): Task | undefined {
+    const view = this.#view;
+    if (!view.memory.isInUse) return undefined;
+    for (const { task } of tasks.values()) {
+      if (!view.memory.sizeOf(task).isMeasured) return undefined;
+      if (!mustStart(view, task)) return task;
     }
-    return counts;
+    return undefined;
   }
 
   #loadOf(group: PendingGroup, { maxReplicas }: Requirements, now: Instant): GroupLoad {
@@ -367,10 +384,15 @@ export class Placer {
     };
   }
 
-  #candidates({ group, requirements, now, orSick }: Batch): NodeSource {
+  /** @param test takes the place of the spread preferences and of the batch's choice of well nodes */
+  #candidates({ requirements, orSick }: Batch, load: GroupLoad, test?: NodeTest): NodeSource {
     const { class: demands, spreads } = requirements;
     const { nodes } = this.#view;
-    const load = this.#loadOf(group, requirements, now);
+    if (test !== undefined) {
+      const pool = new Pool(this.#view, demands, test);
+      pool.sync();
+      return new Candidates(pool, load, nodes);
+    }
     if (spreads.length === 0) return new Candidates(this.#pool(demands, orSick), load, nodes);
     const spreadKey = JSON.stringify(spreads);
     const index = this.#spreadIndex(spreadKey, spreads);

@@ -4,20 +4,25 @@
  *
  * A level of the scheduler's ranking is a count that it keeps even: the service's tasks in each
  * branch of its spread preferences, then on each node, then all tasks of each node. A move is worth
- * it if it lowers the sum of squares of the first level that it changes.
+ * it if it lowers the sum of squares of the first level that it changes, or if it relieves a node
+ * whose memory is overfull and leaves the service as evenly spread.
  *
- * INVARIANT: these sums only fall, from the first level on, so no sequence of moves comes back to
- * where it began.
+ * INVARIANT: no sequence of moves comes back to where it began. Only a relief lets one of these
+ * sums rise, and each takes a task from a node that gets none.
  */
 
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId, type TaskId } from "../../shared/util/ids.ts";
+import { tally } from "../../shared/util/tally.ts";
 import { rejectionOf } from "./filters.ts";
 import { Placer } from "./placer.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { branchKey, branchOf } from "./spread-tree.ts";
+
+/** A task that frees less than this share of a node's excess is not worth its restart. */
+const MIN_RELIEF = 0.1;
 
 export interface Movable {
   readonly service: Service;
@@ -41,6 +46,8 @@ export function planMoves(
   const placer = new Placer(view);
   const steps: Move[] = [];
   const running = new Set(movable.flatMap(({ tasks }) => tasks));
+  /** The memory that each node has back once its tasks have moved. */
+  const freed = new Map<SchedulerNode, number>();
   const services = movable.map(({ service, tasks }) => ({ service, tasks: new Set(tasks) }));
   // A move changes the number of tasks on two nodes, and so what other services would gain.
   for (let before = -1; before < steps.length;) {
@@ -49,15 +56,17 @@ export function planMoves(
       const spread =
         steps.length < limit ? spreadOf(view, { service, tasks: [...tasks] }, now) : undefined;
       while (spread !== undefined && steps.length < limit) {
-        const best = bestMove(spread);
+        const best = bestMove(spread) ?? reliefOf(view, spread, freed);
         const task = best?.from.tasks.pop();
         if (best === undefined || task === undefined) break;
         for (const count of best.from.counts) count.tasks--;
         for (const count of best.to.counts) count.tasks++;
         const step = { service, task, to: best.to.node.node };
         // A move is start-first: a running task keeps its room on its node, but no longer counts.
-        if (running.has(task)) view.putTask({ ...task, desiredState: "shutdown" }, now);
-        else view.removeTask(task.id);
+        if (running.has(task)) {
+          view.putTask({ ...task, desiredState: "shutdown" }, now);
+          tally(freed, best.from.node, view.memory.sizeOf(task).bytes);
+        } else view.removeTask(task.id);
         tasks.delete(task);
         tasks.add(placeSuccessor(view, placer, step, now));
         steps.push(step);
@@ -132,8 +141,10 @@ function spreadOf(
   now: Instant,
 ): Spread | undefined {
   const [first] = tasks;
-  const requirements = first && view.requirementsOf({ ...first, specVersion: service.specVersion });
-  if (requirements === undefined) return undefined;
+  const next = first && { ...first, specVersion: service.specVersion };
+  const requirements = next && view.requirementsOf(next);
+  if (next === undefined || requirements === undefined) return undefined;
+  const { startBytes } = view.memory.sizeOf(next);
   const { class: demands, maxReplicas, spreads } = requirements;
   const byNode = Map.groupBy(tasks, ({ nodeId }) => nodeId);
   const branches = new Map<string, Count>();
@@ -153,21 +164,44 @@ function spreadOf(
   const takes = ({ node, counts }: Place): boolean =>
     !node.isSick &&
     !faulty?.has(node.slot) &&
+    view.memory.roomOn(node) >= startBytes &&
     rejectionOf(demands, node, counts.at(-1)?.tasks, maxReplicas) === undefined;
   return { places, takes };
 }
 
-function bestMove({
-  places,
-  takes,
-}: Spread): { readonly from: Place; readonly to: Place } | undefined {
+interface Step {
+  readonly from: Place;
+  readonly to: Place;
+}
+
+function reliefOf(
+  { memory }: SchedulerView,
+  { places, takes }: Spread,
+  freed: ReadonlyMap<SchedulerNode, number>,
+): Step | undefined {
+  const isOverfull = ({ node, tasks: [task] }: Place): boolean =>
+    task !== undefined &&
+    node.ready &&
+    memory.roomOn(node) + (freed.get(node) ?? 0) < 0 &&
+    memory.sizeOf(task).bytes >= -memory.roomOn(node) * MIN_RELIEF;
+  for (const from of places.filter(isOverfull)) {
+    const keepsSpread = (to: Place): boolean => compare(gainOf(from, to).slice(0, -1), []) >= 0;
+    const [to] = places
+      .filter((one) => keepsSpread(one) && takes(one))
+      .sort((a, b) => memory.roomOn(b.node) - memory.roomOn(a.node));
+    if (to !== undefined) return { from, to };
+  }
+  return undefined;
+}
+
+function bestMove({ places, takes }: Spread): Step | undefined {
   const givers = extremes(
     places,
     1,
     ({ node, tasks }) => node.ready && !node.isSick && tasks.length > 0,
   );
   const takers = [...extremes(places, -1, takes)];
-  let best: { readonly from: Place; readonly to: Place } | undefined;
+  let best: Step | undefined;
   let most: readonly number[] = [];
   for (const from of givers) {
     for (const to of takers) {

@@ -143,3 +143,8 @@ export class PendingGroups {
     return this.#groups.values();
   }
 }
+
+/** Tasks with their own spec each form a group. */
+export function specKeyOf(task: Task): string {
+  return task.ownSpec === undefined ? specRevisionId(task.serviceId, task.specVersion) : task.id;
+}

@@ -47,10 +47,14 @@ export class Refuges {
     const guests = this.#guests.get(node) ?? [];
     const copy = guests.length === 0 ? node : node.copy();
     let ours = this.#view.tasksOn(task.serviceId, node.slot);
+    const { memory } = this.#view;
+    let missingBytes = memory.sizeOf(task).startBytes - memory.roomOn(node);
     for (const guest of guests) {
+      missingBytes += memory.sizeOf(guest.task).startBytes;
       copy.take(guest.task.id, guest.requirements.class.room);
       if (guest.task.serviceId === task.serviceId) ours++;
     }
+    if (missingBytes > 0 && memory.sizeOf(task).isMeasured && memory.isExtra(task)) return false;
     return rejectionOf(requirements.class, copy, ours, requirements.maxReplicas) === undefined;
   }
 }

@@ -26,6 +26,8 @@ export interface Requirements {
   readonly maxReplicas: number;
   /** Labels to spread over, outermost first. */
   readonly spreads: readonly string[];
+  /** Of memory. 0: no limit. */
+  readonly limitBytes: number;
 }
 
 const NONE: readonly never[] = [];
@@ -59,12 +61,14 @@ export function parseRequirements(
   const key = keyOf(demands);
   const maxReplicas = spec.Placement?.MaxReplicas ?? 0;
   const spreads = spreadsOf(spec);
-  const own = maxReplicas > 0 || spreads.length > 0;
-  const name = own ? `${key} ${JSON.stringify([maxReplicas, spreads])}` : key;
+  const limitBytes = spec.Resources?.Limits?.MemoryBytes ?? 0;
+  const own = maxReplicas > 0 || spreads.length > 0 || limitBytes > 0;
+  const name = own ? `${key} ${JSON.stringify([maxReplicas, spreads, limitBytes])}` : key;
   const same = known.get(name);
   if (same !== undefined) return same;
   if (known.size >= MOST_KNOWN) known.clear();
-  const requirements = { class: { key, checks: checksOf(demands), room }, maxReplicas, spreads };
+  const checks = checksOf(demands);
+  const requirements = { class: { key, checks, room }, maxReplicas, spreads, limitBytes };
   known.set(name, requirements);
   return requirements;
 }

@@ -21,12 +21,14 @@ import { GroupQueue } from "./group-queue.ts";
 import { Journal } from "./journal.ts";
 import { KeptRoom } from "./kept-room.ts";
 import { KnownServices } from "./known-services.ts";
+import { MemoryLedger } from "./memory-ledger.ts";
 import { keepsRoom } from "./places.ts";
 import {
   newRecord,
   type PendingGroup,
   PendingGroups,
   type ServiceRecord,
+  specKeyOf,
   type TaskRecord,
 } from "./records.ts";
 import type { Requirements } from "./requirements.ts";
@@ -34,6 +36,7 @@ import { hostPortsOf } from "./requirements.ts";
 import { comesBefore, SchedulerNode } from "./scheduler-node.ts";
 import { FAILURE_WINDOW_MS, FailureHistory } from "./service-load.ts";
 import { Successors } from "./successors.ts";
+import { namesMemory } from "./task-size.ts";
 
 export class SchedulerView {
   readonly journal: Journal = new Journal();
@@ -45,6 +48,7 @@ export class SchedulerView {
   readonly failures: FailureHistory = new FailureHistory();
   readonly volumes: VolumeView = new VolumeView();
   readonly kept: KeptRoom = new KeptRoom(this);
+  readonly memory: MemoryLedger = new MemoryLedger(this);
   readonly dutyViews: ViewReader;
   readonly sickNodes: Set<NodeId> = new Set();
   /** Rises with each change of a node. */
@@ -71,9 +75,16 @@ export class SchedulerView {
     tx.each("service", (service) => view.putService(service));
     tx.each("specRevision", (revision) => view.putSpecRevision(revision));
     for (const node of tx.all("node")) view.putNode(node);
+    view.memory.load(tx);
     tx.each("task", (task) => view.putTask(task, now));
-    view.kept.refresh();
+    view.refresh();
     return view;
+  }
+
+  /** Call it between changes and the decisions on them. */
+  refresh(): void {
+    this.kept.refresh();
+    this.memory.refresh();
   }
 
   /** Removed nodes leave holes. */
@@ -104,6 +115,10 @@ export class SchedulerView {
 
   tasksOn(serviceId: ServiceId, slot: number): number {
     return this.#services.get(serviceId)?.tasks.get(slot) ?? 0;
+  }
+
+  tasks(): Iterable<Task> {
+    return this.#records.values().map(({ task }) => task);
   }
 
   holdings(): readonly TaskRecord[] {
@@ -144,6 +159,7 @@ export class SchedulerView {
       default:
         break;
     }
+    this.memory.apply(change);
   }
 
   putNetwork(network: Network): void {
@@ -198,6 +214,7 @@ export class SchedulerView {
     if (known.spec !== undefined) return;
     known.spec = spec;
     if (keepsRoom(spec)) this.#keepRoomOf(service);
+    if (namesMemory(spec)) this.memory.follow(service.id, service.tasks.size + service.groups > 0);
     if (known.group !== undefined) this.fresh.add(known.group);
     for (const id of this.preassigned.keys()) this.freshPreassigned.add(id);
     if (this.#unresolved > 0) this.#resolveHoldings();
@@ -211,6 +228,7 @@ export class SchedulerView {
 
   putNode(node: Node): void {
     this.topology++;
+    this.memory.putNode(node.id, node);
     if (sicknessOf(node) === undefined) this.sickNodes.delete(node.id);
     else this.sickNodes.add(node.id);
     const known = this.#byId.get(node.id);
@@ -251,6 +269,7 @@ export class SchedulerView {
   putTask(task: Task, now: Instant): void {
     this.volumes.putTask(task);
     this.kept.putTask(task);
+    this.memory.putTask(task);
     const record = this.#records.get(task.id);
     const replaced = task.replaces ?? record?.task.replaces;
     this.#put(task, record, now);
@@ -294,6 +313,7 @@ export class SchedulerView {
     this.#occupy(record, group?.service);
     this.#services.leaveGroup(record);
     this.kept.putTask(task);
+    this.memory.putTask(task);
     if (task.replaces !== undefined) this.#recount(task.replaces, task.id);
   }
 
@@ -302,6 +322,7 @@ export class SchedulerView {
     if (record === undefined) return;
     this.volumes.removeTask(record.task);
     this.kept.removeTask(record.task);
+    this.memory.removeTask(record.task);
     this.#drop(id, record);
     if (record.task.replaces !== undefined) this.#recount(record.task.replaces, id);
   }
@@ -474,9 +495,4 @@ export class SchedulerView {
     const node = this.#byId.get(task.nodeId);
     if (node !== undefined) this.failures.record(specKeyOf(task), node.slot, timestampMs);
   }
-}
-
-/** Tasks with their own spec each form a group. */
-function specKeyOf(task: Task): string {
-  return task.ownSpec === undefined ? specRevisionId(task.serviceId, task.specVersion) : task.id;
 }

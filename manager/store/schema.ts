@@ -288,6 +288,16 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "a stack's variables",
     indexes: {},
   },
+  nodeMemory: {
+    level: 8,
+    noun: "the memory of a node",
+    indexes: {},
+  },
+  serviceMemory: {
+    level: 8,
+    noun: "the measured size of a service",
+    indexes: {},
+  },
 };
 
 /** Pass only this table's objects. */

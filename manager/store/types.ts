@@ -16,12 +16,14 @@ import type {
   MountRecord,
   Network,
   Node,
+  NodeMemory,
   OwnedStack,
   OwnedVolume,
   PreviewSettings,
   Receiver,
   Secret,
   Service,
+  ServiceMemory,
   SpecRevision,
   StackCommand,
   StackOrigin,
@@ -66,6 +68,8 @@ export interface Tables {
   readonly uploadedImage: UploadedImage;
   readonly mountRecord: MountRecord;
   readonly auditRecord: AuditRecord;
+  readonly nodeMemory: NodeMemory;
+  readonly serviceMemory: ServiceMemory;
 }
 
 export type TableName = keyof Tables;
@@ -122,6 +126,8 @@ export interface Indexes {
   readonly uploadedImage: "owner";
   readonly mountRecord: "service" | "stack" | "storage";
   readonly auditRecord: never;
+  readonly nodeMemory: never;
+  readonly serviceMemory: never;
 }
 
 export type NamedTable = "service" | "network" | "secret";

@@ -50,6 +50,8 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   mountRecord: null,
   backupRepository: null,
   auditRecord: null,
+  nodeMemory: null,
+  serviceMemory: null,
 };
 
 /** These properties change with every new spec, or keep its books. */

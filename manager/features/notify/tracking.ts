@@ -28,6 +28,7 @@ const ABOUT_NODES: readonly ProblemKind[] = [
   "quorum",
   "engine",
   "disk",
+  "memory",
   "edge",
 ];
 

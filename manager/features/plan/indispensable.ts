@@ -16,6 +16,8 @@ import type { ReadTx } from "../../store/types.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { countOf } from "../problems/nodes/quorum.ts";
 import { forecastRestores } from "./restores.ts";
+import { missingBytesOf, type Shortage } from "./shortage.ts";
+import { lossesText, runsOut, seenPart } from "./shortage-text.ts";
 import * as stakes from "./stakes.ts";
 
 export function tiesIn(tx: ReadTx, now: number): readonly stakes.Tie[] {
@@ -86,10 +88,11 @@ function placeStandIn(view: SchedulerView, placer: Placer, task: Task, now: numb
 }
 
 export function indispensableIn(
-  [tx, who]: stakes.Sight,
+  [tx, who, isPartial]: stakes.Sight,
   ties: readonly stakes.Tie[],
   members: readonly RaftMember[],
   soleImages: readonly SoleImage[] = [],
+  allShortages: readonly Shortage[] = [],
 ): Indispensable {
   const named = new Map<NodeId, string>();
   const clauses: string[] = [];
@@ -111,12 +114,25 @@ export function indispensableIn(
   });
   const hosts = needs.map(({ nodeId }) => nodeId);
   add(hosts, `needed by ${namesOf([...new Set(needs.map(({ name }) => name))])}`);
-  const verdict = named.size > 0 ? `can't lose ${clauses.join(", nor ")}` : "can lose any one node";
+  const shortages = allShortages.flatMap((one) => seenPart(tx, !isPartial, one) ?? []);
+  const fatal = shortages.filter(runsOut).map(({ nodeId }) => nodeId);
+  add(fatal, "another node would run out of memory");
+  const lack = shortages.length > 0 && `would lack memory without ${lossesText(tx, shortages)}`;
+  const verdict =
+    named.size > 0
+      ? `can't lose ${clauses.join(", nor ")}${lack ? `, and ${lack}` : ""}`
+      : lack || "can lose any one node";
   const pulling = namesOf([...new Set(soleImages.map(({ name }) => name))]);
   const registry = pulling && `; a failover of ${pulling} needs the registry`;
   return {
     nodes: [...named.values()].sort(),
     text: `${who} ${verdict}${registry}`,
     ...(soleImages.length > 0 && { soleImages }),
+    ...(lack && {
+      shortages: shortages.map((one) => ({
+        nodeId: one.nodeId,
+        missingBytes: missingBytesOf(one),
+      })),
+    }),
   };
 }

@@ -9,6 +9,7 @@ import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
 import { edgesWith } from "../../../shared/features/sites/floating/address-report.ts";
 import { formatAge, formatExactDuration } from "../../../shared/util/duration.ts";
+import { formatTrimmedBytes } from "../../../shared/util/size.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { LossQuestion } from "../../api/ports.ts";
 import { counted, namesOf } from "../../checks/wording.ts";
@@ -26,6 +27,8 @@ import { isBesideData } from "../backup-places/exposed.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { countOf } from "../problems/nodes/quorum.ts";
 import { forecastRestores } from "./restores.ts";
+import { missingBytesOf, shortagesIn } from "./shortage.ts";
+import { runsOut, seenPart, shortageLines } from "./shortage-text.ts";
 import * as stakes from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";
 
@@ -43,7 +46,7 @@ export function expectLoss(
   members: readonly RaftMember[],
   now: number,
 ): Loss {
-  const [tx, who] = stakes.sightOf(whole, asked.caller, now);
+  const [tx, who, isPartial] = stakes.sightOf(whole, asked.caller, now);
   const [node, view] = [lookUpNode(tx, asked.node), VolumeView.of(tx)];
   const { all, needed } = countOf(members);
   const { up } = countOf(members.filter(({ nodeId }) => nodeId !== node.id));
@@ -57,7 +60,13 @@ export function expectLoss(
     tx,
     node.id,
   );
+  // Without a quorum, no task moves.
+  const [anyShortage] = up < needed ? [] : shortagesIn(whole, now, [node]);
+  const shortage = anyShortage && seenPart(tx, !isPartial, anyShortage);
   const certain = [
+    ...(shortage ? shortageLines(tx, shortage) : []).map(
+      (text): Cost => ({ kind: "memory", text }),
+    ),
     ...siteCosts(tx, node, asked, up >= needed),
     ...images,
     ...volumeCosts(tx, whole, view, node, now, restores),
@@ -72,19 +81,29 @@ export function expectLoss(
     const [after] = stakes.sightOf(later, asked.caller, now);
     const services = guests.map((guest) => guest.cost(after, up >= needed));
     const costs: Cost[] = [{ kind: "managers", left: up, text }, ...jobs, ...certain, ...services];
-    const isIndispensable = up < needed || costs.some(({ left }) => left === 0) || losesData;
+    const isFatal = losesData || (shortage !== undefined && runsOut(shortage));
+    const isIndispensable = up < needed || costs.some(({ left }) => left === 0) || isFatal;
     const fewer = services.some(({ kind }) => kind === "degraded") ? ", with fewer replicas" : "";
     const name = hostnameOf(node);
     const registry = images.length > 0 ? " only while the registry answers" : "";
     const writes = [...restores.values()].some(({ takeover }) => takeover)
       ? ", but not its latest writes"
       : "";
-    const verdict = isIndispensable
-      ? `can't lose ${name}`
+    const missingBytes = shortage && missingBytesOf(shortage);
+    const lack = missingBytes && `would lack ${formatTrimmedBytes(missingBytes)} of memory`;
+    const bearable = lack
+      ? `${lack} without ${name}`
       : `can lose ${name}${registry}${fewer}${writes}`;
+    const verdict = isIndispensable ? `can't lose ${name}${lack ? `, and ${lack}` : ""}` : bearable;
     const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
     const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
-    return { nodeId: node.id, headline, isIndispensable, costs };
+    return {
+      nodeId: node.id,
+      headline,
+      isIndispensable,
+      ...(missingBytes && { missingBytes }),
+      costs,
+    };
   };
   const waitMs = Math.max(0, ...guests.map((one) => one.waitMs).filter(Number.isFinite));
   return { node, waitMs: up < needed ? undefined : waitMs, report };

@@ -32,6 +32,7 @@ import { membersDespite } from "../problems/nodes/quorum.ts";
 import { type AskNode, throughLeader } from "../volumes/plan-looks-driver.ts";
 import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
+import { type Shortage, shortagesIn } from "./shortage.ts";
 import type { Tie } from "./stakes.ts";
 import { sightOf } from "./stakes.ts";
 
@@ -88,7 +89,13 @@ interface Entry {
 export class PlanThreads implements Plans {
   readonly #options: PlansOptions;
   readonly #open = new Map<string, Entry>();
-  #tied = { ties: [] as readonly Tie[], index: -1, atMs: 0, pauseMs: 0 };
+  #tied = {
+    ties: [] as readonly Tie[],
+    shortages: [] as readonly Shortage[],
+    index: -1,
+    atMs: 0,
+    pauseMs: 0,
+  };
 
   constructor(options: PlansOptions) {
     this.#options = options;
@@ -157,11 +164,12 @@ export class PlanThreads implements Plans {
     const [atMs, members] = [clock.now(), this.#members()];
     return store.view((tx) => {
       if (this.#tied.index !== tx.index && Math.abs(atMs - this.#tied.atMs) >= this.#tied.pauseMs) {
-        const ties = tiesIn(tx, atMs);
+        const [ties, shortages] = [tiesIn(tx, atMs), shortagesIn(tx, atMs)];
         const pauseMs = Math.min(Math.max(0, clock.now() - atMs - FREE_WORK_MS) ** 2, MAX_PAUSE_MS);
-        this.#tied = { ties, index: tx.index, atMs, pauseMs };
+        this.#tied = { ties, shortages, index: tx.index, atMs, pauseMs };
       }
-      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.ties, members, soleImages);
+      const { ties, shortages } = this.#tied;
+      return indispensableIn(sightOf(tx, caller, atMs), ties, members, soleImages, shortages);
     });
   }
 

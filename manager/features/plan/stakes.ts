@@ -22,12 +22,13 @@ import { rightsOf } from "../access/rights.ts";
 import type { Forecast } from "./restores.ts";
 
 /** What a caller may see, and the words for that. */
-export type Sight = readonly [tx: ReadTx, who: string];
+export type Sight = readonly [tx: ReadTx, who: string, isPartial?: boolean];
 
 export function sightOf(tx: ReadTx, caller: ApiCaller, now: number): Sight {
   const rights = rightsOf(tx, caller, now);
-  const who = rights?.seesAll === false ? "this login's stacks" : "the cluster";
-  return [rights === undefined ? tx : visibleTo(tx, rights), who];
+  const isPartial = rights?.seesAll === false;
+  const who = isPartial ? "this login's stacks" : "the cluster";
+  return [rights === undefined ? tx : visibleTo(tx, rights), who, isPartial];
 }
 
 /** Returns the node as the managers store it once it has been silent for too long. */

@@ -62,8 +62,15 @@ function updateObstacleOf({ updateStatus }: Service): string | undefined {
 }
 
 /** A move leaves the volume behind, so only people who know the service may ask for it. */
-export function keepsData({ spec }: Service): boolean {
+function keepsData({ spec }: Service): boolean {
   return spec.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type }) => Type === "volume") === true;
+}
+
+/** @param isNamed true if the user has named the service */
+export function whyUnmoved(tx: ReadTx, service: Service, isNamed: boolean): string | undefined {
+  const obstacle = obstacleOf(tx, service);
+  if (obstacle !== undefined || isNamed || isAutomatic(service)) return obstacle;
+  return keepsData(service) ? "it keeps data in a volume: name it to move it too" : undefined;
 }
 
 /** Returns the moves that have begun and whose old task has not ended. */

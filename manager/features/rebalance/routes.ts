@@ -8,7 +8,7 @@ import { lookUp } from "../../api/lookup.ts";
 import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isAutomatic, keepsData, obstacleOf, planRebalance } from "./rebalance-plan.ts";
+import { planRebalance, whyUnmoved } from "./rebalance-plan.ts";
 
 /** Bounds the size of an answer. The next request shows the remaining moves. */
 const MAX_MOVES = 10_000;
@@ -21,7 +21,7 @@ const planMoves: HandlerOf<"GET /skep/v1/rebalance"> = (request, ports) =>
     const replicated = (): readonly Service[] =>
       [...tx.all("service")].filter(({ spec }) => modeOf(spec) === "replicated");
     const services = named.length > 0 ? named : replicated();
-    const reasons = new Map(services.map((one) => [one, whyNot(tx, one, named.length > 0)]));
+    const reasons = new Map(services.map((one) => [one, whyUnmoved(tx, one, named.length > 0)]));
     const free = services.filter((service) => reasons.get(service) === undefined);
     const moves = planRebalance(tx, free, MAX_MOVES, request.now);
     return json({
@@ -36,12 +36,6 @@ const planMoves: HandlerOf<"GET /skep/v1/rebalance"> = (request, ports) =>
       Services: services.map((service) => renderService(service, reasons.get(service))),
     });
   });
-
-function whyNot(tx: ReadTx, service: Service, isNamed: boolean): string | undefined {
-  const obstacle = obstacleOf(tx, service);
-  if (obstacle !== undefined || isNamed || isAutomatic(service)) return obstacle;
-  return keepsData(service) ? "it keeps data in a volume: name it to move it too" : undefined;
-}
 
 function renderService(
   { id, spec, rebalance }: Service,

@@ -1,5 +1,6 @@
 /** Collects what decide.ts needs to know about a group, from the store and the nodes' probes. */
 
+import { FAILOVER_LABEL } from "../../../shared/domain/labels/failover-label.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { witnessOf } from "../../../shared/domain/nodes/node-absence.ts";
 import { isHoldingTasksOff, rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
@@ -8,7 +9,6 @@ import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { neverFailsOver } from "../../orchestrator/failover.ts";
-import { FAILOVER_LABEL } from "../../orchestrator/labels.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";

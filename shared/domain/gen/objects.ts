@@ -1835,6 +1835,69 @@ export function decodeStackVariables(wire: skep.v1.StackVariables.$Properties): 
   return value;
 }
 
+/** The memory of a node's machine, in coarse steps. See manager/features/memory. */
+export interface NodeMemory {
+  readonly id: NodeId;
+  readonly meta: Meta;
+  readonly totalBytes: number;
+  /** used by the system and by programs that are no tasks */
+  readonly otherBytes: number;
+  /** nodes that name the same machine share its memory */
+  readonly machine: string;
+}
+
+export function encodeNodeMemory(value: NodeMemory): skep.v1.NodeMemory.$Properties {
+  const wire: skep.v1.NodeMemory.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    totalBytes: value.totalBytes,
+    otherBytes: value.otherBytes,
+    machine: value.machine,
+  };
+  return wire;
+}
+
+export function decodeNodeMemory(wire: skep.v1.NodeMemory.$Properties): NodeMemory {
+  const value: Draft<NodeMemory> = {
+    id: (wire.id ?? "") as NodeId,
+    meta: decodeMeta(wire.meta ?? {}),
+    totalBytes: wire.totalBytes ?? 0,
+    otherBytes: wire.otherBytes ?? 0,
+    machine: wire.machine ?? "",
+  };
+  return value;
+}
+
+/** What a service's tasks were measured to use, in coarse steps. */
+export interface ServiceMemory {
+  readonly id: ServiceId;
+  readonly meta: Meta;
+  /** oldest first; the last one also stands for unlisted versions */
+  readonly sizes: readonly TaskSize[];
+  /** the last one that its task has not outlived */
+  readonly kill?: MemoryKill;
+}
+
+export function encodeServiceMemory(value: ServiceMemory): skep.v1.ServiceMemory.$Properties {
+  const wire: skep.v1.ServiceMemory.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+  };
+  if (value.sizes.length > 0) wire.sizes = value.sizes.map(encodeTaskSize);
+  if (value.kill !== undefined) wire.kill = encodeMemoryKill(value.kill);
+  return wire;
+}
+
+export function decodeServiceMemory(wire: skep.v1.ServiceMemory.$Properties): ServiceMemory {
+  const value: Draft<ServiceMemory> = {
+    id: (wire.id ?? "") as ServiceId,
+    meta: decodeMeta(wire.meta ?? {}),
+    sizes: decodeList(wire.sizes, decodeTaskSize),
+  };
+  if (wire.kill) value.kill = decodeMemoryKill(wire.kill);
+  return value;
+}
+
 export interface ReadLogsRequest {
   /** includes old tasks; with `follow` also future ones */
   readonly serviceIds: readonly string[];
@@ -3943,6 +4006,58 @@ export function decodeVariable(wire: skep.v1.Variable.$Properties): Variable {
   };
   if (wire.login) value.login = wire.login;
   if (wire.isOfDeploy) value.isOfDeploy = wire.isOfDeploy;
+  return value;
+}
+
+export interface TaskSize {
+  readonly specVersion: number;
+  /** the recent peak of one task */
+  readonly bytes: number;
+  /** the peak of a start, if that is higher */
+  readonly startBytes?: number;
+  /** no such task has finished its start yet */
+  readonly isEarly?: boolean;
+}
+
+export function encodeTaskSize(value: TaskSize): skep.v1.TaskSize.$Properties {
+  const wire: skep.v1.TaskSize.$Properties = {
+    specVersion: value.specVersion,
+    bytes: value.bytes,
+  };
+  if (value.startBytes !== undefined) wire.startBytes = value.startBytes;
+  if (value.isEarly !== undefined) wire.isEarly = value.isEarly;
+  return wire;
+}
+
+export function decodeTaskSize(wire: skep.v1.TaskSize.$Properties): TaskSize {
+  const value: Draft<TaskSize> = {
+    specVersion: wire.specVersion ?? 0,
+    bytes: wire.bytes ?? 0,
+  };
+  if (wire.startBytes) value.startBytes = wire.startBytes;
+  if (wire.isEarly) value.isEarly = wire.isEarly;
+  return value;
+}
+
+/** The kernel has killed a process of a task for lack of memory. */
+export interface MemoryKill {
+  readonly atMs: Instant;
+  readonly nodeId: NodeId;
+}
+
+export function encodeMemoryKill(value: MemoryKill): skep.v1.MemoryKill.$Properties {
+  const wire: skep.v1.MemoryKill.$Properties = {
+    atMs: value.atMs,
+    nodeId: value.nodeId,
+  };
+  return wire;
+}
+
+export function decodeMemoryKill(wire: skep.v1.MemoryKill.$Properties): MemoryKill {
+  const value: Draft<MemoryKill> = {
+    atMs: wire.atMs ?? 0,
+    nodeId: (wire.nodeId ?? "") as NodeId,
+  };
   return value;
 }
 

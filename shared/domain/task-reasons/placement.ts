@@ -1,5 +1,6 @@
 /** Why the managers give a task no address or no node. */
 
+import { formatTrimmedBytes } from "../../util/size.ts";
 import { describeDependencies } from "../labels/after-labels.ts";
 import type { Dependency } from "../labels/start-condition.ts";
 import { HELD_REASON } from "../specs/migration-stage.ts";
@@ -23,6 +24,7 @@ const REFUSALS = {
   level: "Skep is too old for this task on #",
   container: "devices and engine options need a container engine, missing on #",
   devices: "missing device, GPU or runtime on #",
+  memory: "insufficient memory on #",
 } as const;
 
 export type FilterName = keyof typeof REFUSALS;
@@ -33,9 +35,20 @@ export interface NodeRefusal {
   readonly nodes?: number;
 }
 
+export interface MissingMemory {
+  readonly neededBytes: number;
+  /** On the node that has the most room. */
+  readonly missingBytes: number;
+}
+
 export type PlacementReason =
   /** The most frequent refusal is first. */
-  | { readonly kind: "no-node"; readonly refusals: readonly NodeRefusal[] }
+  | {
+      readonly kind: "no-node";
+      readonly refusals: readonly NodeRefusal[];
+      /** Set if some nodes lack only measured room. */
+      readonly memory?: MissingMemory;
+    }
   /** The task was made for one node, as a global service's is. */
   | { readonly kind: "node-refuses"; readonly refusals: readonly NodeRefusal[] }
   | { readonly kind: "no-address"; readonly network: string; readonly networkName: string }
@@ -58,9 +71,18 @@ export function refusalsText(refusals: readonly NodeRefusal[]): string {
     .join("; ");
 }
 
+export function missingMemoryText({ neededBytes, missingBytes }: MissingMemory): string {
+  const [needed, missing] = [neededBytes, missingBytes].map(formatTrimmedBytes);
+  return `it needs ${needed}, and the roomiest node lacks ${missing}`;
+}
+
 export const PLACEMENT_WORDS: WordsTable<PlacementReason> = {
-  "no-node": ({ refusals }) =>
-    `no suitable node${refusals.length === 0 ? "" : ` (${refusalsText(refusals)})`}`,
+  "no-node": ({ refusals, memory }) =>
+    followedBy(
+      `no suitable node${refusals.length === 0 ? "" : ` (${refusalsText(refusals)})`}`,
+      ": ",
+      memory && missingMemoryText(memory),
+    ),
   "node-refuses": ({ refusals }) => refusalsText(refusals),
   "no-address": ({ network, networkName }) =>
     `no available IPs on network ${networkName} (${network})`,

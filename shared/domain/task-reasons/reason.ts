@@ -65,6 +65,11 @@ export function isRefusedBy(
   return reason.refusals.some(({ filter }) => filters.includes(filter));
 }
 
+/** True if the task waits until a node has room for its measured size. */
+export function lacksMemory(reason: TaskReason | undefined): boolean {
+  return isRefusedBy(reason, "memory");
+}
+
 const ROOM_FILTERS: readonly FilterName[] = ["resources", "hostPort", "maxReplicas"];
 
 /** True if the task's data are within reach, but their node has no room for it. */

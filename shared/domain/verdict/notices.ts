@@ -45,8 +45,9 @@ function rebootNotice({ needReboot }: ProblemList): ShownNotice | undefined {
 
 function failoverNotice({ indispensable }: ProblemList): ShownNotice | undefined {
   if (indispensable === undefined) return undefined;
-  const { nodes, soleImages, text } = indispensable;
-  const more = nodes.length > 0 || soleImages ? "; see `skep status --without NODE`" : "";
+  const { nodes, soleImages, shortages, text } = indispensable;
+  const more =
+    nodes.length > 0 || soleImages || shortages ? "; see `skep status --without NODE`" : "";
   return { label: "Failover", text: `${text}${more}` };
 }
 

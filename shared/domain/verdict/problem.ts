@@ -21,6 +21,7 @@ export const PROBLEM_KINDS = [
   "stalled-writes",
   "engine",
   "disk",
+  "memory",
   "lost-rules",
   "network",
   "edge",

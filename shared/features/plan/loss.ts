@@ -8,6 +8,8 @@ export interface Indispensable {
   readonly text: string;
   /** Absent if there are none. */
   readonly soleImages?: readonly SoleImage[];
+  /** The nodes whose tasks would not all fit into the others' memory. Absent if there are none. */
+  readonly shortages?: readonly { readonly nodeId: string; readonly missingBytes: number }[];
 }
 
 /** Without the node, the service of this name could start only while its registry answers. */
@@ -23,6 +25,8 @@ export interface LossReport {
   readonly nodeId: string;
   readonly headline: string;
   readonly isIndispensable: boolean;
+  /** The memory of the node's tasks that would not fit on the others. Absent if all would. */
+  readonly missingBytes?: number;
   readonly costs: readonly Cost[];
 }
 
@@ -31,6 +35,7 @@ export const COST_KINDS = [
   "sites",
   "down",
   "degraded",
+  "memory",
   "replaced",
   "images",
   "jobs",

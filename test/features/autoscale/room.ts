@@ -9,8 +9,9 @@ export function room(getWorld: () => ScaleWorld): void {
     const world = getWorld();
     const { last, manager } = world;
     const format = "--format={{.Description.Resources.MemoryBytes}}";
+    // Three tasks must fit beside the other programs of this machine, and four must not.
     const bytes = Math.floor(
-      0.3 * Number(await world.docker("node", "inspect", format, last.name)),
+      0.251 * Number(await world.docker("node", "inspect", format, last.name)),
     );
     const flags = [`--reserve-memory=${bytes}`, `--constraint=node.hostname==${last.name}`];
     await world.create("db", ...flags, "--mount=type=volume,src=db,dst=/data", ...IDLE);

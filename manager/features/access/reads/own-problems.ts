@@ -38,6 +38,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "second-cluster": "title",
   "differing-states": "title",
   disk: "title",
+  memory: "title",
   edge: "title",
   "crash-loop": "effect",
   "missing-replicas": "effect",

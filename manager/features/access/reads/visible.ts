@@ -71,6 +71,8 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
     sees(rights, tx.get("ownedStack", stack)?.owner),
   ),
   stackVariables: when(({ id }, { tx, rights }) => sees(rights, tx.get("ownedStack", id)?.owner)),
+  nodeMemory: never,
+  serviceMemory: never,
   stackCommand: never,
   mountRecord: never,
   hostCertificate: never,

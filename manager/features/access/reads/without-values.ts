@@ -57,6 +57,8 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
       ? { ...record, subject: record.subject.replace(/ .+/s, ` ${HIDDEN}`) }
       : record,
   node: null,
+  nodeMemory: null,
+  serviceMemory: null,
   cluster: null,
   volumeHome: null,
   volumeCopy: null,

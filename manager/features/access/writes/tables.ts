@@ -88,6 +88,8 @@ const MAY_WRITE: {
   previewSettings: never,
   ownedVolume: never,
   auditRecord: never,
+  nodeMemory: never,
+  serviceMemory: never,
 };
 
 export function requireWritableObject<T extends TableName>(

@@ -1,11 +1,11 @@
 /** Tells a node that shuts down what the order of its tasks' stops depends on. */
 import { dependenciesOf } from "../../../../shared/domain/labels/after-labels.ts";
+import { FAILOVER_LABEL } from "../../../../shared/domain/labels/failover-label.ts";
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import type { ShutdownOrder } from "../../../../shared/domain/nodes/shutdown-topic.ts";
+import { writesData } from "../../../../shared/domain/specs/writes-data.ts";
 import type { Rows } from "../../../../shared/domain/topic.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { writesData } from "../../../orchestrator/failover.ts";
-import { FAILOVER_LABEL } from "../../../orchestrator/labels.ts";
 import type { ReadTx } from "../../../store/types.ts";
 
 export function shutdownOrdersOf(tx: ReadTx, nodeId: NodeId): Rows<ShutdownOrder> {

@@ -7,7 +7,10 @@ import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { causeOf } from "../../../../shared/domain/task-reasons/cause.ts";
 import { withoutLastResorts } from "../../../../shared/domain/task-reasons/last-resorts.ts";
-import { refusalsText } from "../../../../shared/domain/task-reasons/placement.ts";
+import {
+  missingMemoryText,
+  refusalsText,
+} from "../../../../shared/domain/task-reasons/placement.ts";
 import {
   awaitsEnd,
   isHandover,
@@ -367,6 +370,14 @@ function noPlace(
   const { Placement, Resources } = servedSpec(service).TaskTemplate ?? {};
   const constraints = isRefusedBy(reason, "constraints") ? (Placement?.Constraints ?? []) : [];
   const demands = plainLine(constraints.join(", "), MAX_CONSTRAINTS);
+  if (reason.kind === "no-node" && reason.memory !== undefined) {
+    const text = "It starts when a node has room. Scale a service down, or add memory or a node.";
+    return {
+      says: ["waits for memory", "wait for memory"],
+      cause: `No node has room for another replica: ${missingMemoryText(reason.memory)}.`,
+      next: { text, command: sh`skep why ${name}` },
+    };
+  }
   const cause =
     reason.kind === "no-node" && reason.refusals.length > 0
       ? `No node can take its task: ${reasonText(refusalsText(reason.refusals))}`

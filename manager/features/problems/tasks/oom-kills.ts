@@ -3,7 +3,8 @@
  * a notice, because a server may replace a killed worker without any harm.
  */
 
-import type { Service, Task } from "../../../../shared/domain/objects.ts";
+import type { Service } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { OomKills } from "../../../../shared/domain/tasks/oom-topic.ts";
 import { OOM_KILLS_TOPIC } from "../../../../shared/domain/tasks/oom-topic.ts";
 import { slotName } from "../../../../shared/domain/tasks/task-name.ts";
@@ -40,7 +41,7 @@ function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskReport<OomKi
   const state = tasks.length === 1 ? "The task is still running" : "The tasks are still running";
   return {
     kind: "oom-kills",
-    text: `Out of memory: the kernel has killed ${processes} in ${where}. ${state}. ${adviceFor(tx, tasks)}`,
+    text: `Out of memory: the kernel has killed ${processes} in ${where}. ${state}. ${oomAdvice(tasks.map((task) => specOfTask(tx, task)))}`,
     services: [serviceSubject(service)],
     nodes,
     ...ownedBy([service.owner]),
@@ -48,9 +49,9 @@ function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskReport<OomKi
 }
 
 /** The kernel's count does not tell a task's own limit from a node that has run out of memory. */
-function adviceFor(tx: ReadTx, tasks: readonly Task[]): string {
-  const limit = tasks
-    .map((task) => specOfTask(tx, task).TaskTemplate?.Resources?.Limits?.MemoryBytes)
+export function oomAdvice(specs: readonly ServiceSpec[]): string {
+  const limit = specs
+    .map((spec) => spec.TaskTemplate?.Resources?.Limits?.MemoryBytes)
     .find(Boolean);
   const top = "`skep top`";
   return limit === undefined
