@@ -155,6 +155,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/machines/scenario.ts",
       "reboots machines with systemd, and breaks their engines and firewalls",
     ],
+    memory: [
+      "features/memory/scenario.ts",
+      "cuts the power of each node of a full cluster, beside Swarm, and lets a task leak beside PostgreSQL",
+    ],
     hoster: [
       "features/setup/hoster/scenario.ts",
       "follows the tutorial on a hoster's network, and loses the registry and each machine",

@@ -100,6 +100,12 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["machine-sequences"],
     paths: ["agent/node/stop-reason"],
   },
+  memory: {
+    onHosts: "--limit-memory",
+    scenarios: ["memory"],
+    tests: e2e("oom-kills"),
+    paths: ["manager/scheduler/memory-", "agent/stats/memory/"],
+  },
   migration: {
     onHosts: '"migrate"',
     scenarios: ["migration", "migration-import", "migration-mesh"],

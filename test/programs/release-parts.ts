@@ -64,6 +64,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "like-swarm": { args: [], minutes: 6 },
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 11 },
+    memory: { args: [], minutes: 20 },
     "machine-sequences": { args: [], minutes: 20 },
     private: { args: [], minutes: 12 },
     hoster: { args: [], minutes: 12 },
