@@ -6,12 +6,11 @@ import type { Run } from "../../programs/program.ts";
 import { MIB, WAIT_MS, type World } from "./world.ts";
 
 const BESIDE_DB = "--constraint=node.hostname==host-1";
-/** It gains 2 MiB a second, in processes that are smaller than PostgreSQL's. It ends if one dies. */
+/** It gains 2 MiB a second, in processes that are smaller than PostgreSQL's. It ends after a kill. */
 const LEAKER =
   "mkfifo /pipe; exec 3<>/pipe; " +
-  "for i in 1 2 3 4 5; do dd if=/dev/zero of=/pipe bs=100M count=1 & done; " +
-  "n=0; while sleep 1; do dd if=/dev/zero of=/pipe bs=2M count=1 & " +
-  "[ $(jobs -p >/jobs; wc -l </jobs) -ge $n ] || exit 1; n=$(wc -l </jobs); done";
+  'for i in 1 2 3 4 5; do dd if=/dev/zero of=/pipe bs=100M count=1 & large="$large $!"; done; ' +
+  "while sleep 1 && kill -0 $large; do dd if=/dev/zero of=/pipe bs=2M count=1 & done; exit 1";
 
 async function hostOf(world: World, service: string): Promise<string> {
   return await eventually(`${service} runs`, WAIT_MS, async () => {
