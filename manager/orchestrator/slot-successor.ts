@@ -18,10 +18,11 @@ import {
   awaitsMove,
   isHandover,
   isPull,
+  lacksMemory,
   lacksRoom,
   type TaskReason,
 } from "../../shared/domain/task-reasons/reason.ts";
-import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { errorOf, reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { REJECTIONS, type TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/tasks/successor.ts";
@@ -46,6 +47,11 @@ const LOOK_AGAIN_MS = 5_000;
 export function isAtWork({ desiredState, status: { state } }: Task): boolean {
   const isToRun = desiredState === "running" || desiredState === "complete";
   return isToRun && (state === "starting" || state === "running");
+}
+
+/** A replica that waits for memory did so before its update too, and must not hold up the others. */
+export function hasNoRoom({ status }: Task): boolean {
+  return status.state === "pending" && lacksMemory(reasonOf(status));
 }
 
 /** The one of `tasks` that stops for `next`, and has neither been told so nor ended. */

@@ -5,7 +5,6 @@ import { isUnreachable, mustStop } from "../../shared/domain/nodes/node-absence.
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
-import { lacksMemory } from "../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import {
   compareTaskStates,
@@ -38,7 +37,7 @@ import { keepsOldTask } from "./reserve.ts";
 import { planRetreat } from "./retreat.ts";
 import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
-import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
+import { hasNoRoom, isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { awaitedBy, hasArrived, rankOf, takeTurn, waitsForTurnOf } from "./turns.ts";
 import { countUnplaced, hasNode, servesAlone } from "./unplaced.ts";
 import { lastArrivalOf, newUpdateRun, type UpdateRun } from "./update-run.ts";
@@ -147,11 +146,6 @@ function startingTasks(plan: Plan, service: Service): ReadonlyMap<string, TaskId
 function isOnItsWay(service: Service, task: Task): boolean {
   const isEarly = compareTaskStates(task.status.state, "running") <= 0;
   return isEarly && !hasArrived(service, task) && !hasNoRoom(task);
-}
-
-/** Such a replica waited before the update too, and must not hold up the others. */
-function hasNoRoom({ status }: Task): boolean {
-  return status.state === "pending" && lacksMemory(reasonOf(status));
 }
 
 /** Whether the task is bound to a node that is down. */

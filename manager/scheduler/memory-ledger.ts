@@ -5,7 +5,7 @@
  * INVARIANT: a node's load is the sum of the slots' charges and promises on that node.
  */
 
-import { marginOf } from "../../shared/domain/nodes/memory-margin.ts";
+import { marginOf } from "../../shared/domain/memory/margin.ts";
 import type { Node, NodeMemory, ServiceMemory, Task } from "../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf } from "../../shared/domain/tasks/successor.ts";

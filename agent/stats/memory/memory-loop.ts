@@ -1,8 +1,8 @@
 /** Tells the leader what the machine and its tasks use, and ranks the tasks for the OOM killer. */
 
 import { hash } from "node:crypto";
+import { MEMORY_TOPIC } from "../../../shared/domain/memory/memory-topic.ts";
 import type { Loop } from "../../../shared/domain/nodes/failing-loop.ts";
-import { MEMORY_TOPIC } from "../../../shared/features/memory/memory-topic.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MACHINE_KEY, MEMORY_TOPIC } from "../../../shared/features/memory/memory-topic.ts";
+import { MACHINE_KEY, MEMORY_TOPIC } from "../../../shared/domain/memory/memory-topic.ts";
 import { parseSwapBytes } from "../../runtime/usage/cgroup.ts";
 import { parseMachineMemory } from "./machine-memory.ts";
 import { MemoryMeter } from "./memory-meter.ts";

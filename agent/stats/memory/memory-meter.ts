@@ -1,13 +1,13 @@
 /** Turns samples of the machine and its tasks into reports that seldom change. */
 
-import { marginOf } from "../../../shared/domain/nodes/memory-margin.ts";
+import { marginOf } from "../../../shared/domain/memory/margin.ts";
 import {
   MACHINE_KEY,
   type MachineReport,
   type MemoryReport,
   type TaskReport,
-} from "../../../shared/features/memory/memory-topic.ts";
-import { machineStepOf, stepped } from "../../../shared/features/memory/steps.ts";
+} from "../../../shared/domain/memory/memory-topic.ts";
+import { machineStepOf, stepped } from "../../../shared/domain/memory/steps.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { MachineMemory } from "./machine-memory.ts";

@@ -1,8 +1,8 @@
 /** Tells of nodes that are about to run out of memory, and of kills that have ended a task. */
 
+import type { MachineReport } from "../../../shared/domain/memory/memory-topic.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { NextStep, Notice } from "../../../shared/domain/verdict/problem.ts";
-import type { MachineReport } from "../../../shared/features/memory/memory-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { formatTrimmedBytes } from "../../../shared/util/size.ts";

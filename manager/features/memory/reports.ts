@@ -1,16 +1,16 @@
 /** Reads the nodes' reports on memory. A node may lie, so it is heard only about its own tasks. */
 
-import type { Node, NodeMemory, Task } from "../../../shared/domain/objects.ts";
-import { isOnNode } from "../../../shared/domain/task-state.ts";
-import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   MACHINE_KEY,
   type MachineReport,
   MEMORY_TOPIC,
   type MemoryReport,
   type TaskReport,
-} from "../../../shared/features/memory/memory-topic.ts";
-import { machineStepOf, stepped } from "../../../shared/features/memory/steps.ts";
+} from "../../../shared/domain/memory/memory-topic.ts";
+import { machineStepOf, stepped } from "../../../shared/domain/memory/steps.ts";
+import type { Node, NodeMemory, Task } from "../../../shared/domain/objects.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import type { Rows } from "../../../shared/domain/topic.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { type NodeReports, nodeReports } from "../../checks/node-reports.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -1,9 +1,9 @@
 /** Follows the peaks of one service's tasks, and says which sizes to store. */
 
+import type { TaskReport } from "../../../shared/domain/memory/memory-topic.ts";
+import { stepped } from "../../../shared/domain/memory/steps.ts";
 import type { TaskSize } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import type { TaskReport } from "../../../shared/features/memory/memory-topic.ts";
-import { stepped } from "../../../shared/features/memory/steps.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 

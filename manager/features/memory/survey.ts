@@ -1,6 +1,6 @@
 /** Finds what the metrics and the notices say of the whole cluster's memory. It reads all tasks. */
 
-import { marginOf } from "../../../shared/domain/nodes/memory-margin.ts";
+import { marginOf } from "../../../shared/domain/memory/margin.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";

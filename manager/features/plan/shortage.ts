@@ -1,6 +1,6 @@
 /** Foresees what would not fit into memory after the loss of a node, by asking the placer. */
 
-import { marginOf } from "../../../shared/domain/nodes/memory-margin.ts";
+import { marginOf } from "../../../shared/domain/memory/margin.ts";
 import type { Node, Task } from "../../../shared/domain/objects.ts";
 import { lacksMemory } from "../../../shared/domain/task-reasons/reason.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";

@@ -1,7 +1,7 @@
 /** Loses a node in random clusters whose loads vary, and compares the outcome with the forecast. */
 import { expect, test } from "vitest";
 import { shortagesIn } from "../../../manager/features/plan/shortage.ts";
-import { marginOf } from "../../../shared/domain/nodes/memory-margin.ts";
+import { marginOf } from "../../../shared/domain/memory/margin.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { IS_LONG } from "../../lib/later.ts";
 import { MemoryCluster, MIB } from "./memory-cluster.ts";

@@ -8,8 +8,8 @@ import { PlannedCluster } from "../../../manager/features/plan/planned-cluster-d
 import { shortagesIn } from "../../../manager/features/plan/shortage.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { MEMORY_TOPIC } from "../../../shared/domain/memory/memory-topic.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
-import { MEMORY_TOPIC } from "../../../shared/features/memory/memory-topic.ts";
 import { HandTopics } from "../../lib/hand-topics.ts";
 import { ModelCluster } from "../../lib/model-cluster.ts";
 import { node } from "../../lib/objects.ts";

@@ -43,7 +43,9 @@ async function forecast(world: World, lost: Host, isShort: boolean, run: Run): P
 async function relieve(world: World, load: Load, run: Run): Promise<void> {
   const advice = await eventually("the status is green", WAIT_MS, async () => {
     await pause(6_000);
-    return /`skep[^`]* rebalance` would.*?\./.exec(flat(await world.manager.skepOk("status"))) ?? [];
+    return (
+      /`skep[^`]* rebalance` would.*?\./.exec(flat(await world.manager.skepOk("status"))) ?? []
+    );
   });
   run.note(advice[0] ?? "no rebalance is advised");
   if (advice.length > 0) await world.manager.skepOk("rebalance");

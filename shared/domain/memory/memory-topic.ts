@@ -1,7 +1,7 @@
 /** The topic between manager/features/memory and agent/stats/memory. It has no orders. */
 
-import type { Topic } from "../../domain/topic.ts";
 import { boolean, conform, integer, object, refuse, show, string } from "../../util/document.ts";
+import type { Topic } from "../topic.ts";
 
 /** The key of a node's report on its machine. Each other key is the id of a running task. */
 export const MACHINE_KEY = "machine";
