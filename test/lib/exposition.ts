@@ -9,6 +9,7 @@ import {
   SCALED_SERVICES,
   ScaledService,
 } from "../../manager/features/autoscale/scaled-service.ts";
+import { SURVEY } from "../../manager/features/memory/survey.ts";
 import { ATTEMPT_COUNTS, AttemptCounts } from "../../manager/features/notify/metrics.ts";
 import { emptyOutbox } from "../../manager/features/notify/outbox.ts";
 import { problem } from "../../manager/features/notify/testing.ts";
@@ -132,6 +133,7 @@ async function managerText(): Promise<string> {
     };
     views.publish(PROBLEMS_VIEW, problems, never);
     views.publish(ATTEMPT_COUNTS, new AttemptCounts(), never);
+    views.publish(SURVEY, { last: { rooms: new Map([["n1", 1]]), shortages: [] } }, never);
     views.publish(SCALED_SERVICES, new Map([["app" as ServiceId, addScaled(tx)]]), never);
   });
   metrics.onCall("/skep.v1.Control/Create", 0, 1);
