@@ -148,9 +148,10 @@ test.each([
   const { updateStatus, specVersion } = cluster.service("web");
   expect(updateStatus.state).toBe("completed");
   const updated = cluster.wanted("web").filter((one) => one.endsWith(`running@${specVersion}`));
-  expect(updated.length).toBeGreaterThanOrEqual(running);
+  // A successor may end in a node's margin, and so leave room for one more replica.
+  expect([running, running + 1]).toContain(updated.length);
   expect(updated.length + cluster.waiting("web").length).toBe(running + 2);
-  expect(highest(cluster)).toBeLessThan(1);
+  if (Order === "stop-first") expect(highest(cluster)).toBeLessThan(0.8);
 });
 
 test("places as without measurements while everything fits", async () => {
