@@ -62,7 +62,7 @@ async function withSkep(stage: Stage): Promise<void> {
   await has("1", "1");
   assert.match(await ok(up({ A: "1" }, "--with-registry-auth")), NEWER);
   await has("1", "2");
-  await ok(stage.skep("down", "kept"));
+  await ok(stage.skep("down", "--yes", "kept"));
   await ok(up({}, "--pull", "never"));
   await has("1", "2");
   assert.doesNotMatch(await ok(up({}, "--pull", "always")), NEWER);
