@@ -3,7 +3,7 @@
 const MIB = 2 ** 20;
 
 /** Between a sixteenth and a thirty-second of the size, in whole MiB. */
-export function sizeStepOf(bytes: number): number {
+function sizeStepOf(bytes: number): number {
   return Math.max(MIB, 2 ** Math.floor(Math.log2(bytes)) / 16);
 }
 

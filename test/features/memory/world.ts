@@ -7,7 +7,7 @@ import type { Run } from "../../programs/program.ts";
 import { loadPostgresImage } from "../volumes/entrusted/postgres-image.ts";
 
 export const MIB = 2 ** 20;
-export const HOST_BYTES = 1_000 * MIB;
+const HOST_BYTES = 1_000 * MIB;
 export const WAIT_MS = 45_000;
 
 const SERVE_LARGE = '#!/bin/sh\nexec sh -c "$(sed s/16MB/208MB/ /bin/serve)"\n';
