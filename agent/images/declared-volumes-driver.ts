@@ -80,7 +80,7 @@ export class DeclaredVolumes {
 
   /**
    * Says whether the volume has copies of an image's files that the next image replaces. If it has
-   * nothing but copies, the next look says so. The search outlasts the caller.
+   * only copies that have kept their times, the next look says so. The search outlasts the caller.
    */
   hasOutdatedCopies(volume: string, earlier: string, next: string, pull: Pull): Promise<boolean> {
     const key = JSON.stringify([volume, earlier, next]);

@@ -230,7 +230,7 @@ export const WRITTEN_VOLUMES: Sequences = {
     },
   },
   "copied-program": {
-    title: "a program that copies itself into its VOLUME is renewed, or beside data takes a label",
+    title: "a program that copies itself into its VOLUME serves no old code unasked",
     async play(stage) {
       const steps = (version: string) => `mkdir /src; echo ${version} >/src/version`;
       for (const version of ["1", "2", "3"])
@@ -253,10 +253,9 @@ export const WRITTEN_VOLUMES: Sequences = {
       const version = () => stage.exec("blog_web", "cat /public/version");
       await ok(docker("blog:1"));
       await eventually("the volume is adopted", SOON_MS, () => mountsOf(stage, "blog_web"));
-      await ok(docker("blog:2"));
-      assert.equal(await version(), "2");
-      await stage.exec("blog_web", "echo photo >/public/upload");
       const labels = /skep.image-volumes=keep.*skep.image-volumes=discard/s;
+      assert.match(await refused(docker("blog:2")), labels);
+      await stage.exec("blog_web", "echo photo >/public/upload");
       assert.match(await refused(docker("blog:3")), labels);
       assert.match(await refused(stage.skep("up", "-f", fileOf("blog:3"))), labels);
       await ok(docker("blog:3", { "skep.image-volumes": "discard" }));
