@@ -13,20 +13,22 @@ const RABBITMQ = {
   packages: ["rabbitmq-server"],
   works: "test -x /usr/lib/rabbitmq/bin/rabbitmq-server",
 };
+const UNUSED = ["./usr/share", "*python*", "perl*", "*gconv*", "libapt*", "./usr/lib/systemd"];
 const PROGRAMS = "/usr/lib/rabbitmq/bin";
 const SLEEPS = { image: BUSYBOX_IMAGE, command: ["sleep", "1d"], stop_signal: "SIGKILL" };
 const QUICK = { restart_policy: { delay: "100ms" }, update_config: { monitor: "1s" } };
 
 /** Like the official image, it has its data and its home in /var/lib/rabbitmq. */
-async function loadRabbitMq({ hosts }: Stage): Promise<void> {
+async function loadRabbitMq({ hosts, manager }: Stage): Promise<void> {
   const archive = join(hosts.folder, "rabbitmq.tar");
-  await ok(runCommand("tar", ["-C", await debianRoot(RABBITMQ), "-cf", archive, "."]));
+  const without = UNUSED.map((pattern) => `--exclude=${pattern}`);
+  await ok(runCommand("tar", ["-C", await debianRoot(RABBITMQ), ...without, "-cf", archive, "."]));
   const flags = [
     `ENV PATH=${PROGRAMS}:/usr/bin:/bin HOME=/var/lib/rabbitmq`,
     "USER rabbitmq",
     'CMD ["rabbitmq-server"]',
   ].flatMap((change) => ["--change", change]);
-  await Promise.all(hosts.nodes.map((host) => host.engine("import", ...flags, archive, "mq")));
+  await manager.engine("import", ...flags, archive, "mq");
 }
 
 function rabbitmqctl(stage: Stage, command: string): Promise<string> {
@@ -45,10 +47,11 @@ async function crash(stage: Stage, service: string): Promise<void> {
 
 export const HOSTNAMES: Sequences = {
   rabbitmq: {
-    title: "RabbitMQ without a hostname keeps its users through a crash and a move",
+    title: "RabbitMQ without a hostname keeps its users through a crash",
     async play(stage) {
       await loadRabbitMq(stage);
-      const mq = { image: "mq", volumes: ["data:/var/lib/rabbitmq"], deploy: QUICK };
+      const deploy = { ...QUICK, placement: { constraints: ["node.role==manager"] } };
+      const mq = { image: "mq", volumes: ["data:/var/lib/rabbitmq"], deploy };
       await ok(
         stage.skepIn(stage.project("bus", { services: { mq }, volumes: { data: {} } }), "up"),
       );
@@ -57,15 +60,10 @@ export const HOSTNAMES: Sequences = {
       await rabbitmqctl(stage, "eval 'mnesia:sync_log().'");
       await crash(stage, "bus_mq");
       assert.match(await rabbitmqctl(stage, "list_users"), /^ada/m);
-      const { host } = await stage.container("bus_mq");
-      await ok(
-        stage.skep("volume", "move", "bus_data", host === stage.host(2) ? "host-3" : "host-2"),
-      );
-      assert.match(await rabbitmqctl(stage, "list_users"), /^ada/m);
     },
   },
   "restored-name": {
-    title: "a host name is in no DNS, and goes with a backup to another volume",
+    title: "a host name is in no DNS, and goes with a backup to another volume, and with a move",
     async play(stage) {
       const place = join(stage.hosts.folder, "named-backups");
       mkdirSync(place);
@@ -97,6 +95,10 @@ export const HOSTNAMES: Sequences = {
       assert.match(await resolves(name), /bad address/);
       await ok(stage.skep("volume", "backup", "named_a"));
       await ok(stage.skep("volume", "restore", "named_b", "--from", "named_a", "--yes"));
+      const { host } = await stage.container("named_b");
+      await ok(
+        stage.skep("volume", "move", "named_b", stage.host(host === stage.host(2) ? 3 : 2).name),
+      );
       assert.equal(await stage.exec("named_b", "cat /data/name; hostname"), `${name}\n${name}`);
     },
   },
