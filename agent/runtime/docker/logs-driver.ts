@@ -8,6 +8,7 @@ import type { EngineContainer } from "../../engine/engine-types.ts";
 import { startOfOldestFile } from "../log-rotation-driver.ts";
 import { type LogChunk, lastChunks } from "../runtime.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
+import { type JoinedLine, joinedLines, piecesOf } from "./log-lines.ts";
 
 const SILENCE_MS = 60_000;
 const FIRST_FILE_MS = 2_000;
@@ -19,9 +20,18 @@ export async function* readLogs(
   signal: AbortSignal,
 ): AsyncIterable<LogChunk> {
   const { tail, untilMs } = request;
+  const linesOf = (tail: number, follow = request.follow): AsyncIterable<JoinedLine> =>
+    joinedLines(read(client, container, { ...request, tail, follow }, signal), follow);
+  if (tail <= 0) return yield* linesOf(tail);
   // The engine's tail counts the lines after `until` too, and may so leave none.
-  if (untilMs === 0 || tail < 0) yield* read(client, container, request, signal);
-  else yield* await lastChunks(tail, read(client, container, { ...request, tail: -1 }, signal));
+  if (untilMs !== 0) return yield* await lastChunks(tail, linesOf(-1));
+  // It counts pieces, so the first line that it sends may lack its start.
+  for (let asked = tail + 1; ; asked *= 2) {
+    const lines = await Array.fromAsync(linesOf(asked, false));
+    if (lines.length <= tail && piecesOf(lines) >= asked) continue;
+    const last = lines.slice(-tail);
+    return yield* request.follow ? linesOf(Math.max(tail, piecesOf(last))) : last;
+  }
 }
 
 /** Only the files of Docker's driver `json-file` tell this, and only on the engine's machine. */

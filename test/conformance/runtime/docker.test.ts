@@ -117,6 +117,24 @@ describe.skipIf(unavailable("dockerd", "docker", "busybox", "ip"))("DockerRuntim
       return { code: observed.exitCode, text };
     };
 
+    test.each([false, true])(
+      "counts a long line once in a log's tail; follow: %s",
+      async (follow) => {
+        const long = "head -c 100000 /dev/zero | tr '\\0' x; echo";
+        const task = containerTask({ Command: ["sh", "-c"], Args: [`seq 3; ${long}; echo last`] });
+        await outputOf(task);
+        const lengths = async (tail: number) => {
+          const request = { stdout: true, stderr: true, follow, tail, sinceMs: 0, untilMs: 0 };
+          const lines = await Array.fromAsync(runtime.logs(task.task.id, request, never));
+          return lines.map(({ data }) => data.length);
+        };
+        expect(await lengths(1)).toEqual([5]);
+        expect(await lengths(2)).toEqual([100_001, 5]);
+        expect(await lengths(3)).toEqual([2, 100_001, 5]);
+        expect(await lengths(6)).toEqual([2, 2, 2, 100_001, 5]);
+      },
+    );
+
     test("after a list, finds a container whose creation was never answered", async () => {
       const path = join(runFolder, "lossy.sock");
       const lossy = createServer((near) => {
