@@ -4,7 +4,7 @@ import type { Consent } from "../domain/api/findings.ts";
 import type { TopEntry } from "../domain/api/node-reports.ts";
 import type { WhyReport } from "../domain/api/plan-report.ts";
 import type { ServiceVersion } from "../domain/api/service-report.ts";
-import type { Setting } from "../domain/api/settings-report.ts";
+import type { Setting, SettingChange } from "../domain/api/settings-report.ts";
 import type { TraceReport } from "../domain/api/trace-report.ts";
 import type { UsageHistory } from "../domain/api/usage-report.ts";
 import type { ConfigSpec, SecretSpec } from "../domain/spec.ts";
@@ -61,6 +61,10 @@ export interface ServiceRoutes {
   };
   "GET /skep/v1/services/:id/history": { answer: readonly ServiceVersion[] };
   "GET /skep/v1/services/:id/settings": { answer: readonly Setting[] };
+  "GET /skep/v1/services/:id/difference": {
+    query: { to: number };
+    answer: readonly SettingChange[];
+  };
   "GET /skep/v1/secrets/:id/history": { answer: readonly FileVersion[] };
   "POST /skep/v1/secrets/:id/update": FileUpdate<SecretSpec>;
   "GET /skep/v1/configs/:id/history": { answer: readonly FileVersion[] };

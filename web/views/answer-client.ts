@@ -9,6 +9,8 @@ export interface Answer<T> {
   /** The latest answer. It stays while a newer one is being fetched. */
   readonly value?: T;
   readonly problem?: string;
+  /** False while the answer is from before the last change of `changed`. */
+  readonly isCurrent?: boolean;
 }
 
 /** A path is fetched again only after `changed` has stayed the same for this long. */
@@ -28,7 +30,7 @@ export function useAnswer<Path extends string>(
   everyMs?: number,
 ): Answer<AnswerAt<"GET", Path>> {
   const [answer, setAnswer] = useState<
-    Answer<AnswerAt<"GET", Path>> & { readonly path?: string | undefined }
+    Answer<AnswerAt<"GET", Path>> & { readonly path?: string; readonly changed?: unknown }
   >({});
   useEffect(() => {
     if (path === undefined) return;
@@ -37,9 +39,9 @@ export function useAnswer<Path extends string>(
     const ask = async (): Promise<void> => {
       let againMs = everyMs;
       try {
-        setAnswer({ path, value: await api<"GET", Path>("GET", path, { signal }) });
+        setAnswer({ path, changed, value: await api<"GET", Path>("GET", path, { signal }) });
       } catch (error) {
-        if (!signal.aborted) setAnswer({ path, problem: reasonOf(error) });
+        if (!signal.aborted) setAnswer({ path, changed, problem: reasonOf(error) });
         if (!(error instanceof ApiError) || error.status >= 500) againMs ??= RETRY_MS;
       }
       if (againMs !== undefined && !signal.aborted) timer = setTimeout(() => void ask(), againMs);
@@ -50,7 +52,7 @@ export function useAnswer<Path extends string>(
       stop.abort();
     };
   }, [path, changed]);
-  return answer.path === path ? answer : {};
+  return answer.path === path ? { ...answer, isCurrent: answer.changed === changed } : {};
 }
 
 /** Returns an error's message without the prefix that the API keeps for Docker's clients. */

@@ -149,6 +149,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/schedules/:id", answeredBy: "manager", access: "read", page: true, plan: true },
   { method: "GET", path: "/skep/v1/secrets/:id/history", answeredBy: "manager", access: "read", plan: true },
   { method: "POST", path: "/skep/v1/secrets/:id/update", answeredBy: "manager", access: "deploy", plan: true },
+  { method: "GET", path: "/skep/v1/services/:id/difference", answeredBy: "manager", access: "deploy", page: true },
   { method: "GET", path: "/skep/v1/services/:id/history", answeredBy: "manager", access: "read", page: true, plan: true },
   { method: "GET", path: "/skep/v1/services/:id/settings", answeredBy: "manager", access: "read", page: true },
   { method: "POST", path: "/skep/v1/services/:id/:action", answeredBy: "manager", access: "deploy", page: true, plan: true },

@@ -43,8 +43,8 @@ function specOf(service: LiveService, age = 0): ServiceSpec {
   };
 }
 
-export function fakeSettings(service: LiveService) {
-  return settingsOf(specOf(service), { network: (id) => id, dataVersion: () => 1 });
+export function fakeSettings(service: LiveService, age = 0) {
+  return settingsOf(specOf(service, age), { network: (id) => id, dataVersion: () => 1 });
 }
 
 function membersOf({ services }: FakeCluster, stack: string): readonly LiveService[] {

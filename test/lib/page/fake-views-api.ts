@@ -1,4 +1,5 @@
 /** What the views of services, stacks, volumes and schedules ask the API for, from a FakeCluster. */
+import { compareSettings } from "../../../shared/domain/api/compare-settings.ts";
 import type { Schedule } from "../../../shared/domain/api/service-report.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { ActivityChart } from "../../../shared/features/live/activity.ts";
@@ -23,6 +24,8 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
       return name === "activity" && service ? activityOf(service, number) : undefined;
     case "services/*/settings":
       return service && fakeSettings(service);
+    case "services/*/difference":
+      return service && compareSettings(fakeSettings(service), fakeSettings(service, 1));
     case "stacks":
       return [...new Set([...cluster.services.values()].map(({ stack }) => stack))].map((Name) => ({
         Name,

@@ -8,6 +8,8 @@ import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatMoment } from "../../format.ts";
 import { isScheduled } from "../../service-state.ts";
 import { useAnswer } from "../answer-client.ts";
+import { Unanswered } from "../lists.tsx";
+import { Difference } from "../stacks/difference.tsx";
 import { ActionButton } from "./action-button.tsx";
 import { ActionForm, focus, Unready } from "./action-form.tsx";
 import { shortImage } from "./change-words.ts";
@@ -109,6 +111,8 @@ function RollBack({ service, seen, frame, replacement }: ServiceFormProps): JSX.
   const others = seen.history.slice(1);
   const [chosen, setChosen] = useState(versionBefore(seen.history));
   const to = (others.find(({ Version }) => Version === chosen) ?? others[0])?.Version;
+  const asked = `/skep/v1/services/${seen.id}/difference?to=${to}` as const;
+  const { value: Changes, problem, isCurrent } = useAnswer(to ? asked : undefined, seen.version);
   if (to === undefined)
     return (
       <Unready problem="No earlier version is kept: this is the first one." close={frame.close} />
@@ -119,6 +123,7 @@ function RollBack({ service, seen, frame, replacement }: ServiceFormProps): JSX.
       title={`Roll ${service.name} back`}
       explanation={`${replacement} The number of replicas stays.`}
       submit={`Roll back to version ${to}`}
+      disabled={!isCurrent || Changes === undefined}
       run={(consent) => actOn(seen, consent, "rollback", { To: to })}
     >
       <label>
@@ -136,6 +141,16 @@ function RollBack({ service, seen, frame, replacement }: ServiceFormProps): JSX.
           ))}
         </select>
       </label>
+      {!isCurrent || Changes === undefined ? (
+        <Unanswered what="The difference" problem={problem} />
+      ) : Changes.length === 0 ? (
+        <p>That version has the same settings.</p>
+      ) : (
+        <Difference
+          title="What will change"
+          services={[{ Service: service.name, Action: "change", Changes }]}
+        />
+      )}
     </ActionForm>
   );
 }

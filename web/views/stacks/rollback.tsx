@@ -31,12 +31,13 @@ const LIST = new Intl.ListFormat("en-GB");
 export function RollBack({ stack, path, versions: first, close }: RollBackProps): JSX.Element {
   // The form does not follow the cluster: it sends the rollback that it has shown.
   const [versions, setVersions] = useState(first);
-  // Until the user chooses, the leader does: it skips a version whose update has failed.
+  // At first the leader chooses: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
   // With `accept`, the check lists what asks as warnings. The form asks about them when it is sent.
   const asked =
     `${path}/rollback?guard=accept${chosen === undefined ? "" : (`&to=${chosen}` as const)}` as const;
-  const { value: check, problem } = useAnswer(asked, versions);
+  const { value, problem, isCurrent } = useAnswer(asked, versions);
+  const check = isCurrent ? value : undefined;
   const to = chosen ?? check?.To;
   const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
   const plan = check && Refusals.length === 0 ? planOf(check) : "";
@@ -52,7 +53,11 @@ export function RollBack({ stack, path, versions: first, close }: RollBackProps)
     const news = now.filter((one, at) =>
       at === 0 ? !isSame(one, versions[0]) : Date.parse(one.CreatedAt) > seenMs,
     );
-    return { changes: <NewVersions versions={news} />, accept: () => setVersions(now) };
+    const accept = (): void => {
+      setChosen(to);
+      setVersions(now);
+    };
+    return { changes: <NewVersions versions={news} />, accept };
   };
   return (
     <ActionForm

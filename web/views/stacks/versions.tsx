@@ -5,6 +5,7 @@ import { address, setParams } from "../../address-client.ts";
 import { session } from "../../api-client.ts";
 import { shownAt } from "../../cluster.ts";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Empty } from "../../parts/empty.tsx";
 import { useAnswer } from "../answer-client.ts";
 import { Ago, Unanswered } from "../lists.tsx";
@@ -21,6 +22,10 @@ interface VersionsProps {
   /** Changes with every service's spec, which the newest version may follow under one number. */
   readonly specs: string;
 }
+
+const NO_DEPLOY =
+  "`docker stack deploy` stores no versions, so Skep knows at most the deploy before its last one. " +
+  "`skep up` and `skep stack deploy` store each.";
 
 export function Versions({ stack, path, versions, specs }: VersionsProps): JSX.Element {
   const { params } = address.value;
@@ -55,7 +60,11 @@ export function Versions({ stack, path, versions, specs }: VersionsProps): JSX.E
         <section aria-label="Difference">
           {from === undefined ? (
             <Empty icon="deploy" title={`Version ${to} is the oldest that is kept`}>
-              A later version shows here what it has changed.
+              {versions.some(({ Origin }) => Origin === "deploy" || Origin === "rollback") ? (
+                "A later version shows here what it has changed."
+              ) : (
+                <Sentences text={NO_DEPLOY} />
+              )}
             </Empty>
           ) : value === undefined ? (
             <Unanswered what="The difference" problem={problem} />
