@@ -43,8 +43,8 @@ export const session: ReadonlySignal<Session | undefined> = current;
 
 /** Trades a token for a session, and stores that for the next document. */
 async function begin(token: string): Promise<Session> {
-  const response = await send("/login", { method: "POST", body: JSON.stringify({ token }) });
-  const opened = { ...((await response.json()) as Session), token };
+  const text = await send("/login", { method: "POST", body: JSON.stringify({ token }) });
+  const opened = { ...(JSON.parse(text) as Session), token };
   localStorage.setItem(STORED, JSON.stringify(opened));
   return opened;
 }
@@ -120,11 +120,10 @@ export async function api<M extends Method, Path extends string>(
     ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     ...(signal === undefined ? {} : { signal }),
   };
-  const response = await send(`/api${path}`, init, waitMs).catch((error: unknown) => {
+  const text = await send(`/api${path}`, init, waitMs).catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 401) logout(error.message);
     throw error;
   });
-  const text = await response.text();
   return (text === "" ? undefined : JSON.parse(text)) as AnswerAt<M, Path>;
 }
 
@@ -216,26 +215,23 @@ function readSocket(socket: WebSocket, until: AbortSignal, reader: StreamReader)
   watch();
 }
 
-async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promise<Response> {
+/** Returns the answer's body. */
+async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promise<string> {
   const timeout = AbortSignal.timeout(waitMs);
   const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
-  const response = await fetch(path, { ...init, signal }).catch((error: unknown) => {
+  const explain = (error: unknown): never => {
     // The browser's own messages do not say which server failed.
     if (timeout.aborted) {
       const outcome = init.method === "GET" ? "" : ", so a change may still take effect";
       throw new Error(`the manager has not answered for ${formatDuration(waitMs)}${outcome}`);
     }
     throw error instanceof TypeError ? new Error("the page's server does not answer") : error;
-  });
-  if (response.ok) return response;
-  const { message, reason } = await refusal(response);
-  throw new ApiError(response.status, message, reason);
-}
-
-async function refusal(response: Response): Promise<{ message: string; reason?: ErrorReason }> {
-  const text = await response.text();
-  const sent = jsonIn(text) as { message: string } | undefined;
-  return sent ?? { message: text || response.statusText };
+  };
+  const response = await fetch(path, { ...init, signal }).catch(explain);
+  const text = await response.text().catch(explain);
+  if (response.ok) return text;
+  const sent = jsonIn(text) as { message: string; reason?: ErrorReason } | undefined;
+  throw new ApiError(response.status, sent?.message ?? (text || response.statusText), sent?.reason);
 }
 
 function stored(): Session | undefined {

@@ -1,12 +1,13 @@
 /** Draws the frame of the page: the navigation, the current view and the timeline strip. */
 import { computed } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { messageOf } from "../shared/util/errors.ts";
 import { routeOf } from "./address.ts";
 import { address, moment } from "./address-client.ts";
 import { session } from "./api-client.ts";
 import { missingPast, Notices } from "./notices.tsx";
-import { Empty } from "./parts/empty.tsx";
+import { Empty, Failed } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
 import { clusterName, isStale, isUnjudged, problems, verdict } from "./problems.ts";
 import { type Destination, SideBar } from "./side-bar.tsx";
@@ -135,9 +136,21 @@ const titlePrefix = computed(() => {
   return kind === "ok" || kind === "unknown" ? "" : `${text} · `;
 });
 
+let styles: Promise<unknown> | undefined;
+
+function laterStyles(): Promise<unknown> {
+  styles ??= new Promise((onload, reject) => {
+    const onerror = (): void => reject(new Error("Its styles are missing."));
+    const link = { rel: "stylesheet", href: "/later.css", onload, onerror };
+    document.head.append(Object.assign(document.createElement("link"), link));
+  });
+  return styles;
+}
+
 function Shown({ view, name }: { readonly view: View | undefined; readonly name: string }) {
   const [Loaded, setLoaded] = useState<ComponentType<ViewProps>>();
-  const [problem, setProblem] = useState<string>();
+  const [unloaded, setUnloaded] = useState<string>();
+  const [crash] = useErrorBoundary();
   const prefix = titlePrefix.value;
   const cluster = clusterName.value;
   useEffect(() => {
@@ -148,19 +161,18 @@ function Shown({ view, name }: { readonly view: View | undefined; readonly name:
     document.getElementById("view")?.scrollTo(0, 0);
   }, [view, name]);
   useEffect(() => {
-    view?.load().then(
-      (loaded) => setLoaded(() => loaded),
-      (error: unknown) => setProblem(String(error)),
+    Promise.all([view?.load(), view !== VIEWS[""] && laterStyles()]).then(
+      ([loaded]) => setLoaded(() => loaded),
+      (error: unknown) => setUnloaded(messageOf(error)),
     );
   }, [view]);
   if (view === undefined) return <Empty icon="help" title="There is no such view." />;
-  if (problem !== undefined)
+  if (unloaded !== undefined)
     return (
-      <p class="empty" role="alert">
-        This view could not be loaded; the managers may have a new version. Reload the page.
-        <br />
-        {problem}
-      </p>
+      <Failed title="This view could not be loaded">
+        The managers may have a new version. {unloaded}
+      </Failed>
     );
+  if (crash) return <Failed title="This view has failed">{messageOf(crash)}</Failed>;
   return Loaded === undefined ? <p class="empty">Loading…</p> : <Loaded name={name} />;
 }

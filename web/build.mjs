@@ -17,6 +17,7 @@ const { metafile, outputFiles } = await build({
   entryPoints: {
     page: `${here}main.tsx`,
     style: `${here}style.css`,
+    later: `${here}later.css`,
     terminal: "@xterm/xterm/css/xterm.css",
   },
   plugins: [terminalStyles],

@@ -15,4 +15,5 @@ followKeys();
 followVisitor();
 followCluster();
 followTimeline();
+root?.replaceChildren();
 if (root !== null) render(<App />, root);

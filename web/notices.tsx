@@ -4,7 +4,7 @@ import { formatDuration } from "../shared/util/duration.ts";
 import { moment, setParams } from "./address-client.ts";
 import { connection, hasLeader, now, past, pastProblemList } from "./cluster.ts";
 import { formatMoment } from "./format.ts";
-import { Empty } from "./parts/empty.tsx";
+import { Empty, Failed } from "./parts/empty.tsx";
 
 export function Notices(): JSX.Element {
   return (
@@ -53,7 +53,7 @@ export function missingPast(): JSX.Element | undefined {
   const [at, state] = [moment.value, past.value];
   if (at === undefined) return undefined;
   if (state.kind === "failed")
-    return <Empty title="This time could not be loaded">{state.reason}</Empty>;
+    return <Failed title="This time could not be loaded">{state.reason}</Failed>;
   if (state.kind !== "unrecorded") return undefined;
   return (
     <Empty icon="timeline" title="Nothing is recorded for this time">

@@ -99,6 +99,54 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     expect((await envOf("shop")).sort()).toEqual(["FEATURE=on", `KEY=${PEM}`, "MODE=b"]);
   });
 
+  test("an update hides passwords, and has one row for a name that a colleague adds too", async () => {
+    await create("vault", IDLE, "-e", "DB_PASSWORD=hunter2");
+    await open("/services/vault");
+    await press("Update");
+    expect(await page.getByLabel("Value of DB_PASSWORD").inputValue()).not.toContain("hunter");
+    await dialog().getByLabel("Show passwords").check();
+    expect(await page.getByLabel("Value of DB_PASSWORD").inputValue()).toBe("hunter2");
+    await dialog().getByLabel("Show passwords").uncheck();
+    await press("Add a variable");
+    await page.keyboard.type("MODE\tmine");
+    await update("vault", "--env-add", "MODE=theirs");
+    await submit();
+    await press("Review with these changes");
+    await expect.poll(() => page.getByLabel("Value of MODE").count()).toBe(1);
+    await shoot("update with a password");
+    await submit();
+    await closed();
+    expect(await envOf("vault")).toEqual(["DB_PASSWORD=hunter2", "MODE=mine"]);
+    await press("Roll back");
+    await dialog().locator("ins", { hasText: "theirs" }).waitFor();
+    await shoot("rollback of a service");
+    await docker("service", "rm", "vault");
+  });
+
+  test("a stack's rollback keeps its target through a colleague's change", async () => {
+    const file = join(cluster.folder, "wiki.json");
+    for (const version of [1, 2]) {
+      const web = { image: "host", command: ["sh", "-c", IDLE], environment: [`V=${version}`] };
+      const deploy = { update_config: { monitor: "100ms" } };
+      writeFileSync(
+        file,
+        JSON.stringify({ version: "3.8", services: { web: { ...web, deploy } } }),
+      );
+      await skep("stack", "deploy", "-c", file, "wiki");
+    }
+    await open("/stacks/wiki");
+    await press("Roll back");
+    await page.getByRole("button", { name: "Roll back to version 1" }).waitFor();
+    await update("wiki_web", "--env-add", "V=3");
+    await submit();
+    await press("Review with these changes");
+    expect(await dialog().locator("[type=submit]").isDisabled()).toBe(true);
+    await dialog().locator("del", { hasText: "3" }).waitFor();
+    await press("Roll back to version 1");
+    await expect.poll(() => envOf("wiki_web")).toEqual(["V=1"]);
+    await docker("stack", "rm", "wiki");
+  });
+
   test("a typed number replaces the replicas, and an empty field scales nothing", async () => {
     await open("/services/shop");
     await press("Scale");
@@ -176,6 +224,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     await open("/stacks/blog");
     await expect.poll(() => versions.count()).toBe(1);
     expect(await page.getByRole("button", { name: "Roll back" }).count()).toBe(0);
+    await page.getByText("stores no versions").waitFor();
     await deploy(3, "web", "new");
     await page.reload();
     await press("Roll back");

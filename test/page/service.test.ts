@@ -163,12 +163,30 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
   test("rolls back to a chosen version", async () => {
     await press("Roll back");
     await page.getByRole("combobox").selectOption({ index: 1 });
+    await page.getByRole("dialog").locator("ins", { hasText: "info" }).waitFor();
     await press("Roll back to version 1");
     await expect.poll(() => server.calls.length).toBe(1);
     expect(server.calls[0]?.path).toMatch(
       /^\/skep\/v1\/services\/\w+\/rollback\?warnings=1&guard=refuse$/,
     );
     expect(server.calls[0]?.body).toEqual({ To: 1, Seen: expect.any(Number) });
+  });
+
+  test("offers to try again when a dialog's answer breaks off", async () => {
+    await page.route(/services\/\w+\/history$/, (route) => route.abort());
+    await press("Scale");
+    await page.getByRole("dialog").getByText("the page's server does not answer").waitFor();
+    await page.unrouteAll();
+    await press("Try again");
+    await page.getByRole("spinbutton", { name: "Replicas" }).waitFor();
+  });
+
+  test("says so if its script does not load, and loads again", async () => {
+    await page.route(/page\.js$/, (route) => route.abort(), { times: 1 });
+    await page.reload();
+    await page.getByRole("link", { name: "Try again" }).click();
+    await page.getByRole("heading", { name: "mail_queue" }).waitFor();
+    expect(await page.getByText("The page has not loaded").count()).toBe(0);
   });
 
   test("explains node by node why a task waits", async () => {

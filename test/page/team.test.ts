@@ -18,5 +18,11 @@ test.skipIf(unavailable("chromium"))(
     await page.getByRole("link", { name: "manager-1" }).click();
     await page.getByRole("heading", { name: "manager-1" }).waitFor();
     expect(await page.getByRole("button", { name: "Drain" }).count()).toBe(0);
+    await page.route(/live\/at/, async (route) => {
+      const line = await (await route.fetch()).json();
+      await route.fulfill({ json: { ...line, state: { ...line.state, services: [], tasks: [] } } });
+    });
+    await page.goto(`${server.origin}/services?at=${Date.now() - 1000}`);
+    await page.getByText("No services that you may see at that time").waitFor();
   },
 );

@@ -4,7 +4,7 @@ import { compareNames } from "../../shared/util/compare-names.ts";
 import { link, query } from "../address-client.ts";
 import { connection, services } from "../cluster.ts";
 import { Card } from "../parts/card.tsx";
-import { Empty } from "../parts/empty.tsx";
+import { Empty, NoneYet } from "../parts/empty.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Search } from "../search.tsx";
@@ -29,16 +29,12 @@ function Choice(): JSX.Element {
       <PageHeader title="Logs" summary="Choose a service to follow the output of all its tasks.">
         <Search label="Find a service" />
       </PageHeader>
-      {found.length === 0 && (
-        <Empty
-          icon="logs"
-          title={query.value === "" ? "No services yet" : "No service has this name"}
-        >
-          {query.value !== "" && (
-            <a href={link(`/logs/${encodeURIComponent(query.value)}`)}>
-              Look for the logs of a removed service or stack
-            </a>
-          )}
+      {found.length === 0 && query.value === "" && <NoneYet icon="logs" what="services" />}
+      {found.length === 0 && query.value !== "" && (
+        <Empty icon="logs" title="No service has this name">
+          <a href={link(`/logs/${encodeURIComponent(query.value)}`)}>
+            Look for the logs of a removed service or stack
+          </a>
         </Empty>
       )}
       <div class="log-choice">

@@ -4,7 +4,7 @@ import { link, moment } from "../address-client.ts";
 import { connection, serviceNamed, services } from "../cluster.ts";
 import { formatCount } from "../format.ts";
 import { Card } from "../parts/card.tsx";
-import { Empty } from "../parts/empty.tsx";
+import { Empty, NoneYet } from "../parts/empty.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Search } from "../search.tsx";
 import { isFound } from "./lists.tsx";
@@ -55,9 +55,9 @@ function NoServices(): JSX.Element {
   return (
     <div class="view">
       <PageHeader title="Services" />
-      <Empty
+      <NoneYet
         icon="service"
-        title="No services yet"
+        what="services"
         command="docker service create --name web --replicas 3 --publish 8080:80 nginx"
       />
     </div>

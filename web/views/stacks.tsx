@@ -6,7 +6,7 @@ import { connection } from "../cluster.ts";
 import { formatCount } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
-import { Empty } from "../parts/empty.tsx";
+import { Empty, NoneYet } from "../parts/empty.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";
@@ -32,9 +32,9 @@ export function StacksView({ name }: { readonly name: string }): JSX.Element {
   return name === "" ? (
     <div class="view">
       <PageHeader title="Stacks" />
-      <Empty icon="stack" title="No stacks yet" command="skep up">
+      <NoneYet icon="stack" what="stacks" command="skep up">
         A stack is the services of one Compose file. Deploy one from its folder:
-      </Empty>
+      </NoneYet>
     </div>
   ) : (
     <div class="view">

@@ -39,12 +39,13 @@ function AvailabilityForm({ node, wanted, close }: FormProps): JSX.Element {
   const {
     value: seen,
     problem,
+    retry,
     findConflict,
   } = useSeen(
     () => api("GET", `/nodes/${id}`),
     (before, now) => describeChanges(before.Spec, now.Spec).map((text) => <p key={text}>{text}</p>),
   );
-  if (seen === undefined) return <Unready problem={problem} close={close} />;
+  if (seen === undefined) return <Unready problem={problem} retry={retry} close={close} />;
   const body = { ...seen.Spec, Availability: wanted };
   const path = `/nodes/${id}/update?version=${seen.Version.Index}&warnings=1` as const;
   return (

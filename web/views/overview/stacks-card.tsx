@@ -1,10 +1,10 @@
 /** Lists the stacks with their health, their addresses and their services. */
 import type { JSX } from "preact";
-import { link, moment } from "../../address-client.ts";
+import { link } from "../../address-client.ts";
 import { nodes } from "../../cluster.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
-import { Empty } from "../../parts/empty.tsx";
+import { NoneYet } from "../../parts/empty.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { type ServiceRow, stateText } from "../../service-state.ts";
 import { portLink } from "../service/port-link.ts";
@@ -23,13 +23,9 @@ export function StacksCard({ stacks }: { readonly stacks: readonly StackRow[] })
   return (
     <Card title="Stacks" aside={<a href={link("/services")}>All services</a>} flush>
       {stacks.length === 0 && (
-        <Empty
-          icon="stack"
-          title="No services yet"
-          command={moment.value === undefined ? FIRST : undefined}
-        >
+        <NoneYet icon="stack" what="services" command={FIRST}>
           Deploy a stack file, or start a single service.
-        </Empty>
+        </NoneYet>
       )}
       <ul class="entries">
         {stacks.slice(0, MOST_STACKS).map((stack) => (

@@ -208,10 +208,11 @@ export function NewVersions(props: {
 
 interface UnreadyProps extends Pick<ActionFormProps, "close"> {
   readonly problem: string | undefined;
+  readonly retry?: () => void;
 }
 
 /** Stands in for a form while what the form needs is on its way, or says why there is no form. */
-export function Unready({ problem, close }: UnreadyProps): JSX.Element {
+export function Unready({ problem, retry, close }: UnreadyProps): JSX.Element {
   return (
     <div class="action-form">
       <p role="status">
@@ -221,6 +222,11 @@ export function Unready({ problem, close }: UnreadyProps): JSX.Element {
         <button type="button" onClick={close}>
           Close
         </button>
+        {problem !== undefined && retry && (
+          <button type="button" onClick={retry}>
+            Try again
+          </button>
+        )}
       </div>
     </div>
   );

@@ -17,6 +17,7 @@ export interface Seen<T> {
   /** It does not follow the cluster. Only an accepted conflict changes it. */
   readonly value: T | undefined;
   readonly problem: string | undefined;
+  readonly retry: () => void;
   readonly findConflict: () => Promise<Conflict>;
 }
 
@@ -27,12 +28,14 @@ export function useSeen<T>(
 ): Seen<T> {
   const [value, setValue] = useState<T>();
   const [problem, setProblem] = useState<string>();
-  useEffect(() => {
+  const retry = (): void => {
+    setProblem(undefined);
     read(true).then(setValue, (error: unknown) => setProblem(reasonOf(error)));
-  }, []);
+  };
+  useEffect(retry, []);
   const findConflict = async (): Promise<Conflict> => {
     const now = await read(false);
     return { changes: describe(value ?? now, now), accept: () => setValue(now) };
   };
-  return { value, problem, findConflict };
+  return { value, problem, retry, findConflict };
 }

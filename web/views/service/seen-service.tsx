@@ -29,13 +29,14 @@ export function ServiceForm({ service, tasks = 0, Form, close }: Props): JSX.Ele
   const {
     value: seen,
     problem,
+    retry,
     findConflict,
   } = useSeen(
     // The user has pressed the button on the page's version, which may be behind the manager's.
     async (isFirst) => ({ ...(await readService(id)), ...(isFirst && { version }) }),
     (before, now) => <ServiceChanges seen={before} now={now} />,
   );
-  if (seen === undefined) return <Unready problem={problem} close={close} />;
+  if (seen === undefined) return <Unready problem={problem} retry={retry} close={close} />;
   const replacement = explainReplacement(seen.spec, tasks, invalidLabels);
   return (
     <Form service={service} seen={seen} frame={{ findConflict, close }} replacement={replacement} />
