@@ -79,6 +79,7 @@ function planProperty(field) {
   let isPresent;
   if (field.options?.proto3_optional) isPresent = `${wire} !== undefined && ${wire} !== null`;
   else if (tags.if) isPresent = `wire.${tags.if}`;
+  else if (tags.optional && field.map) isPresent = `Object.keys(${wire} ?? {}).length > 0`;
   else if (tags.optional || tags.unread) isPresent = hasLength ? `${wire}?.length` : wire;
   const isNarrowed = isPresent !== undefined && !tags.if;
   const given =

@@ -1656,7 +1656,7 @@ export function decodeMountRecord(wire: skep.v1.MountRecord.$Properties): MountR
   if (wire.otherNames?.length) value.otherNames = decodeList(wire.otherNames);
   if (wire.writers) value.writers = (wire.writers) as Writers;
   if (wire.isPinned) value.isPinned = wire.isPinned;
-  if (wire.firstValues) value.firstValues = { ...wire.firstValues };
+  if (Object.keys(wire.firstValues ?? {}).length > 0) value.firstValues = { ...wire.firstValues };
   return value;
 }
 
