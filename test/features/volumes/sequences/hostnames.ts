@@ -82,24 +82,24 @@ export const HOSTNAMES: Sequences = {
         deploy: { ...QUICK, labels },
       });
       const services = {
-        a: withVolume("a"),
-        b: withVolume("b"),
+        one: withVolume("one"),
+        two: withVolume("two"),
         own: { ...withVolume("own"), hostname: "mine" },
       };
-      const folder = stage.project("named", { services, volumes: { a: {}, b: {}, own: {} } });
+      const folder = stage.project("named", { services, volumes: { one: {}, two: {}, own: {} } });
       await ok(stage.skepIn(folder, "up"));
       assert.equal(await stage.exec("named_own", "hostname"), "mine");
-      const name = await stage.exec("named_a", "hostname | tee /data/name");
-      const resolves = (host) => stage.exec("named_b", `ping -c1 -W1 ${host} 2>&1 | head -n1`);
+      const name = await stage.exec("named_one", "hostname | tee /data/name");
+      const resolves = (host) => stage.exec("named_two", `ping -c1 -W1 ${host} 2>&1 | head -n1`);
       assert.match(await resolves("mine"), /^PING/);
       assert.match(await resolves(name), /bad address/);
-      await ok(stage.skep("volume", "backup", "named_a"));
-      await ok(stage.skep("volume", "restore", "named_b", "--from", "named_a", "--yes"));
-      const { host } = await stage.container("named_b");
+      await ok(stage.skep("volume", "backup", "named_one"));
+      await ok(stage.skep("volume", "restore", "named_two", "--from", "named_one", "--yes"));
+      const { host } = await stage.container("named_two");
       await ok(
-        stage.skep("volume", "move", "named_b", stage.host(host === stage.host(2) ? 3 : 2).name),
+        stage.skep("volume", "move", "named_two", stage.host(host === stage.host(2) ? 3 : 2).name),
       );
-      assert.equal(await stage.exec("named_b", "cat /data/name; hostname"), `${name}\n${name}`);
+      assert.equal(await stage.exec("named_two", "cat /data/name; hostname"), `${name}\n${name}`);
     },
   },
   "adopted-name": {
