@@ -3,6 +3,7 @@ import { PORT_WAIT_MS } from "../../shared/domain/tasks/taken-port.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { hostPort } from "../../test/lib/objects.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";
+import { bench, change, specOf, task } from "./testing.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -24,4 +25,16 @@ test.each([
   await clock.advance(0);
   for (let step = 0; step < 24; step++) await clock.advance(250);
   expect(await outcome).toEqual([starts, afterMs]);
+});
+
+test("a task reports a port that the engine has chosen before its first health check", async () => {
+  const { clock, worker: start, last } = bench();
+  const { worker } = await start();
+  const spec = specOf({ Healthcheck: { Test: ["CMD", "x"], Interval: 30e9 } });
+  const db = { ...task("t1"), endpointPorts: [hostPort(0)] };
+  worker.apply(change([db], { complete: true, specs: [spec] }));
+  await clock.advance(2_000);
+  expect(last.get("t1")).toMatchObject({ state: "starting", ports: [{ publishMode: "host" }] });
+  await clock.advance(60_000);
+  expect(last.get("t1").state).toBe("running");
 });

@@ -44,6 +44,8 @@ export interface TaskView {
    * have said how far the task got. "never": it may have run, or too many attempts have failed.
    */
   readonly remake: "now" | "later" | "never";
+  /** The engine has chosen a port's number, which the managers need at once to keep it private. */
+  readonly owesPorts?: boolean;
   readonly shutdown?: Shutdown | undefined;
   /** This agent or an earlier one has announced that the task stops for a shutdown. */
   readonly isInterrupted?: boolean;
@@ -170,6 +172,7 @@ function stepOfStarting(view: TaskView, observed: Observed | undefined): TaskSte
   }
   const fails = observed.health === "unhealthy";
   if (view.unhealthy || (fails && !view.mayBeSlow)) return { kind: "stop", because: "unhealthy" };
+  if (view.owesPorts) return become("starting", "starting");
   if (view.networking === "attached") return { kind: "connect" };
   if (fails) return { kind: "await-health" };
   return observed.health === "starting" ? WAIT : become("running", "started");

@@ -116,6 +116,12 @@ export class TaskSteps {
     return (this.#host.attachable(this.#id)?.task.networks.length ?? 0) > 0;
   }
 
+  hasChosenPort(observed: Observed | undefined): boolean {
+    if (!observed?.ports.length) return false;
+    const { endpointPorts = [] } = this.#host.attachable(this.#id)?.task ?? {};
+    return endpointPorts.some((one) => one.publishMode === "host" && one.publishedPort === 0);
+  }
+
   /** Includes ports that were chosen on the host's network. */
   portsOf(observed: Observed | undefined): readonly Port[] {
     if (observed === undefined) return [];

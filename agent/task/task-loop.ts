@@ -290,6 +290,7 @@ export class TaskLoop {
         networking: this.#steps.networking,
         withdrawn: this.#status.withdrawn === true || !this.#steps.hasNetworks,
         remake: this.#remake,
+        owesPorts: this.#status.ports === undefined && this.#steps.hasChosenPort(this.observed),
         shutdown: this.#shutdown,
         isInterrupted: this.#isInterrupted,
       });

@@ -123,6 +123,7 @@ export function bench(): Bench {
         status.reason?.kind === "not-healthy-yet" ||
         status.reason?.kind === "no-image" ||
         status.withdrawn === true ||
+        (status.state === "starting" && status.ports !== undefined) ||
         [status, earlier].some((one) => one?.err?.startsWith("waits for"));
       if (earlier && !isRemark)
         expect(compareTaskStates(status.state, earlier.state)).toBeGreaterThan(0);
