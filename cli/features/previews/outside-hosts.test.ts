@@ -3,7 +3,7 @@ import { outsideHostsOf } from "./outside-hosts.ts";
 
 const URL = "postgres://shop:pw@proddb/shop";
 
-function found(web, { shared = [], accepted = [], set = {} } = {}) {
+function found(web, { shared = [], accepted = [], set = {}, IsConfined = false } = {}) {
   const project = {
     name: "staging-pr-1",
     services: { web, db: { networks: { default: { aliases: ["database"] } } } },
@@ -16,7 +16,7 @@ function found(web, { shared = [], accepted = [], set = {} } = {}) {
     variables: new Map([["DSN", URL]]),
     files: new Map([["/dsn.txt", { data: Buffer.from(URL) }]]),
   };
-  const preview = { Settings: { SharedVariables: shared }, AcceptedHosts: accepted };
+  const preview = { Settings: { SharedVariables: shared }, AcceptedHosts: accepted, IsConfined };
   return Object.fromEntries(outsideHostsOf(sources, preview, new Map(Object.entries(set))));
 }
 
@@ -50,4 +50,11 @@ test("accepts the preview's own names and hosts, and the hosts of --set", () => 
     DB: URL,
   };
   expect(found({ environment }, { set: { OTHER: URL } })).toEqual({});
+});
+
+test("finds an address of --set for a confined preview, which can't reach it", () => {
+  const set = { SMTP_HOST: "10.1.1.1" };
+  expect(found({ environment: set }, { set, IsConfined: true })).toEqual({
+    SMTP_HOST: ["10.1.1.1"],
+  });
 });

@@ -21,13 +21,14 @@ type Finding = readonly [name: string, hosts: readonly string[]];
 
 /**
  * Returns the hosts that nobody has overridden or shared, by the name of their place.
- * @param set the values of `--set`
+ * @param set the values of `--set`, which open no host for a confined preview
  */
 export function outsideHostsOf(
   sources: Sources,
-  { Settings, AcceptedHosts }: Pick<OpenedPreview, "Settings" | "AcceptedHosts">,
+  preview: Pick<OpenedPreview, "Settings" | "AcceptedHosts" | "IsConfined">,
   set: Values,
 ): ReadonlyMap<string, readonly string[]> {
+  const { Settings, AcceptedHosts, IsConfined } = preview;
   const { project, hosts } = sources;
   const services = Object.values(project.services ?? {}).flatMap((one) => [
     one,
@@ -37,7 +38,7 @@ export function outsideHostsOf(
     ...hosts.values(),
     ...ownNames(project),
     ...AcceptedHosts,
-    ...[...set].flatMap(([name, value]) => outsideHostsIn(name, value)),
+    ...[...(IsConfined ? [] : set)].flatMap(([name, value]) => outsideHostsIn(name, value)),
   ]);
   const found = new Map<string, readonly string[]>();
   for (const [name, all] of services.flatMap((one) => inService(sources, one))) {
