@@ -108,7 +108,8 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     expect(await page.getByLabel("Value of DB_PASSWORD").inputValue()).toBe("hunter2");
     await dialog().getByLabel("Show passwords").uncheck();
     await press("Add a variable");
-    await page.keyboard.type("MODE\tmine");
+    await page.keyboard.type("MODE");
+    await page.getByLabel("Value of MODE").fill("mine");
     await update("vault", "--env-add", "MODE=theirs");
     await submit();
     await press("Review with these changes");

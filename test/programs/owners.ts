@@ -263,7 +263,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     tests: [
       ...page("console", "logs", "map", "overview", "service", "shell", "sites", "stacks"),
       ...page("team", "usage"),
-      ...e2e("web-page", "web-page-jobs"),
+      ...e2e("web-page", "web-page-jobs", "web-page-logs"),
       ...security("web-page"),
     ],
   },

@@ -116,7 +116,9 @@ export function Update({ seen, frame, replacement }: ServiceFormProps): JSX.Elem
         </button>
       </fieldset>
       {(showsAll || rows.some((row) => masked(row) !== row[1])) && (
-        <PasswordSwitch isOn={showsAll} set={setShowsAll} />
+        <div class="small">
+          <PasswordSwitch isOn={showsAll} set={setShowsAll} />
+        </div>
       )}
     </ActionForm>
   );
