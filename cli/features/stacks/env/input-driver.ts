@@ -48,7 +48,9 @@ export async function readEnvFile(
   const text = await readText(file);
   refuseWrongName(file, text);
   const used = new Set(envFileNames(text).used);
-  const values = await parse(context, { file, text, used }, "probe");
+  // Compose refuses some names of stacks, so a file that needs none gets another.
+  const project = used.has(PROJECT_NAME) ? stack : "probe";
+  const values = await parse(context, { file, text, used }, project);
   const machine: NodeJS.ProcessEnv = { ...process.env, PWD: process.cwd() };
   const leaked = [...NEEDED, "PWD"].find(
     (name) => used.has(name) && values.some(({ Value }) => Value.includes(machine[name] || "\0")),
@@ -57,9 +59,10 @@ export async function readEnvFile(
     const fault = `a value in ${file} uses ${leaked}, and would get this machine's`;
     throw new CliError(EXIT.failed, `${fault}. Write the path out`);
   }
-  if (!used.has(PROJECT_NAME)) return values;
-  const project = values.find(({ Name }) => Name === PROJECT_NAME)?.Value || stack;
-  return parse(context, { file, text, used }, project);
+  const own = values.find(({ Name }) => Name === PROJECT_NAME)?.Value || project;
+  return used.has(PROJECT_NAME) && own !== project
+    ? parse(context, { file, text, used }, own)
+    : values;
 }
 
 /** What is no name may be a value that has lost its name, so it is not quoted. */
