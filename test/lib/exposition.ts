@@ -40,7 +40,11 @@ const NODE = { id: "n1", name: "h1" };
 function addSite(tx: WriteTx): void {
   const acme = { directory: "https://ca.test/", email: "", skipsSelfCheck: false, namedMs: 0 };
   tx.create("cluster", { ...clusterForTest(), acme });
-  tx.create("service", service("shop", { Labels: { "skep.http": "shop.example.com:80" } }));
+  const shop = service("shop", { Labels: { "skep.http": "shop.example.com:80" } });
+  const counts = { answers: 1, errors: 0 };
+  const requests = { verdict: "no-worse", new: counts, old: counts } as const;
+  const updateStatus = { state: "completed", startedMs: 0, message: "", requests } as const;
+  tx.create("service", { ...shop, updateStatus });
   const certificate = { chainPem: "", keyPem: "", issuer: "", notBeforeMs: 0, notAfterMs: 1 };
   const record = recordOf(tx, "shop.example.com");
   tx.create("hostCertificate", withIssued(record, certificate, acme.directory, 0));
@@ -118,6 +122,7 @@ async function managerText(): Promise<string> {
   const updateStatus = { state: "paused" as const, startedMs: 0, message: "" };
   const schedule = { decidedMs: 0, paused: false, runs: [] };
   await store.update((tx) => {
+    tx.raiseLevel();
     tx.create("node", node("n1"));
     tx.create("service", { ...service("web"), updateStatus, schedule });
     tx.create("task", task("t1", "web", { state: "running", nodeId: "n1" }));
