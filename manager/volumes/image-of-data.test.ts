@@ -59,6 +59,9 @@ describe("a spec without a digest", () => {
       for (const { id } of [...tx.all("task")]) tx.remove("task", id);
     });
     await world.run("shop_db");
+    await storeReport(world, digit);
+  }
+  async function storeReport(world, digit) {
     const holdings = new Map([["task shop_db-1", new Map([["w", { digests: [digest(digit)] }]])]]);
     await world.store.update((tx) => {
       for (const one of withReportedImages(tx, { holdings })) tx.update("service", one);
@@ -80,6 +83,15 @@ describe("a spec without a digest", () => {
     });
     await world.ok("DELETE", "/services/shop_db");
     expect((await world.keptFor(db("acme/wiki:1"))).image).toBe(ran);
+  });
+
+  test("stores the image again if a deploy that asks for the newest leaves the task running", async () => {
+    const world = await running(db("mongo:8"));
+    await report(world, "1");
+    const spec = db("mongo:8");
+    await world.up([{ ...spec, Labels: { ...spec.Labels, a: "1" } }], {}, { GuardedTags: [] });
+    await storeReport(world, "1");
+    expect(imageIn(world)).toBe(OLD);
   });
 
   test.each([

@@ -29,7 +29,8 @@ export function withRanImage(
   image: string | undefined,
   since: number = service.specVersion,
 ): Service {
-  if (ranImageOf(service, since) === image) return service;
+  if ([since, service.specVersion].every((one) => ranImageOf(service, one) === image))
+    return service;
   const earlier = (service.ranImages ?? []).filter(({ specVersion }) => specVersion < since);
   const ranImages = [...earlier, { specVersion: since, image: image ?? "" }].slice(-MAX_ENTRIES);
   return { ...service, ranImages };
