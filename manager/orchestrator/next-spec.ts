@@ -149,10 +149,8 @@ export function returnedService(
     origin: "manual-rollback",
   };
   const next = moved(service, spec, registryAuth, now, fields, cause);
-  const back = {
-    ...next,
-    service: withRanImage(next.service, ranImageOf(service, to.specVersion)),
-  };
+  const ran = ranImageOf(service, to.specVersion);
+  const back = ran === undefined ? next : { ...next, service: withRanImage(next.service, ran) };
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
 }

@@ -94,6 +94,15 @@ describe("a spec without a digest", () => {
     expect(imageIn(world)).toBe(OLD);
   });
 
+  test("keeps its image in a rollback to a version whose image is unknown", async () => {
+    const world = await running(db("mongo:8"));
+    await world.up([db("mongo:8", "db", { Env: ["A=1"] })]);
+    await report(world, "1");
+    const path = await world.pathOf("service", "shop_db");
+    await world.ok("POST", `${path}&rollback=previous`, db("mongo:8"));
+    expect(imageIn(world)).toBe(OLD);
+  });
+
   test.each([
     ["mongo:8", OLD],
     ["acme/wiki:1", undefined],
