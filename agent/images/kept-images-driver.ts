@@ -39,9 +39,10 @@ export async function settleKept(
   const newest = await names.settle(write);
   if (pull === "newest" || newest.isBuilt || image === "") return newest;
   const headers = { ...AS_SKEPD, [AGENT_HEADER]: "1" };
-  const kept = isByName && (await nodes.api<ImageOfData | null>(IMAGE_OF_DATA_PATH, headers, spec));
+  const next = specIn(newest.document) ?? spec;
+  const kept = isByName && (await nodes.api<ImageOfData | null>(IMAGE_OF_DATA_PATH, headers, next));
   if (!kept) return pull === "never" ? withoutPull(options, write, newest) : newest;
-  const found = imageOf(specIn(newest.document) ?? spec);
+  const found = imageOf(next);
   if (found === kept.image) return newest;
   if (pull !== "unasked") return settleTo(options, write, kept);
   const login = Buffer.from(await names.credentialsFor(write, image), "base64");

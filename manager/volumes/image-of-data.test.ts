@@ -103,6 +103,21 @@ describe("a spec without a digest", () => {
     expect(imageIn(world)).toBe(OLD);
   });
 
+  test("is unchanged by a deploy that finds no digest, also beside a service with data", async () => {
+    const dump = (Image) => app("dump", { Image });
+    const world = await running(db("mongo:8"), dump("mongo:8"));
+    await report(world, "1");
+    expect((await world.keptFor(dump("mongo:8"))).image).toBe("mongo:8");
+    expect((await world.keptFor(dump(pinned("mongo:8", "2")))).image).toBe(OLD);
+  });
+
+  test("never goes back to the image of a writer that was removed before it", async () => {
+    const world = await running(db(OLD));
+    await world.ok("DELETE", "/services/shop_db");
+    await world.up([db("mongo:8")]);
+    expect(await world.keptFor(db(pinned("mongo:8", "2")))).toBeNull();
+  });
+
   test.each([
     ["mongo:8", OLD],
     ["acme/wiki:1", undefined],

@@ -55,16 +55,18 @@ export function imageOfData(tx: ReadTx, spec: ServiceSpec): ImageOfData | undefi
     services.map(ofService).find((image) => image !== undefined);
   const names = written.map((storage) => storage.name);
   const homes = written.flatMap((storage) => usedHomeOf(tx, storage)?.image ?? []);
+  const [self] = tx.by("service", "name", name);
+  // It has written the data after any removed service, even if its image is unknown.
+  const isWriter = self && hasName(imageOf(self.spec)) && writtenBy(self).length > 0;
   const pinned =
     ofAny([...named, ...mountersOfNames(tx, names)]) ??
-    homes.find(hasName) ??
-    ofRemoved(records) ??
+    (isWriter ? undefined : (homes.find(hasName) ?? ofRemoved(records))) ??
     ofAny(stack ? [...tx.all("service")].filter(isInStack) : []) ??
     ofRemoved(ofStack());
   if (pinned === undefined) return undefined;
-  // Another spelling of the same image would replace the tasks.
-  const [self] = tx.by("service", "name", name);
-  const same = self && pinnedImageOf(self) === pinned ? self.spec : undefined;
+  // Another spelling of the same image would replace the tasks, and so would a first digest.
+  const staysBare = !imageOf(spec).includes("@") && imageOf(self?.spec ?? {}) === imageOf(spec);
+  const same = self && (staysBare || pinnedImageOf(self) === pinned) ? self.spec : undefined;
   const platforms = same?.TaskTemplate?.Placement?.Platforms ?? [];
   return { image: same ? imageOf(same) : pinned, platforms, pinned };
 }

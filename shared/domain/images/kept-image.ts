@@ -4,7 +4,7 @@ import type { Platform } from "../specs/platform.ts";
 import { databaseOfImage } from "./databases.ts";
 import { nameOfImage } from "./image-name.ts";
 
-/** skepd posts a service's spec there. The answer is an `ImageOfData`, or null. */
+/** skepd posts a service's spec there, with the tag's newest image. The answer is an `ImageOfData`, or null. */
 export const IMAGE_OF_DATA_PATH = "/agent/image-of-data";
 
 export interface ImageOfData {
