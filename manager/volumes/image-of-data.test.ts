@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { IMAGE_OF_DATA_PATH } from "../../shared/domain/images/kept-image.ts";
+import { asksForImageIn } from "../dispatcher/other-node.ts";
 import { withReportedImages } from "../features/image-copies/ran-images.ts";
 import { app } from "../features/stacks/testing.ts";
 import { STACK, worldForTest } from "../judge/testing/world.ts";
@@ -116,6 +117,16 @@ describe("a spec without a digest", () => {
     await world.ok("DELETE", "/services/shop_db");
     await world.up([db("mongo:8")]);
     expect(await world.keptFor(db(pinned("mongo:8", "2")))).toBeNull();
+  });
+
+  test("gives a run the image of its service", async () => {
+    const world = await running(db("mongo:8"));
+    await report(world, "1");
+    const { Name, TaskID } = await world.ok("POST", "/skep/v1/runs?service=shop_db", {
+      End: "client",
+    });
+    const asks = (tx) => asksForImageIn(tx)(tx.get("task", TaskID), world.service(Name).spec);
+    expect([pinnedImageOf(world.service(Name)), world.store.view(asks)]).toEqual([OLD, true]);
   });
 
   test.each([

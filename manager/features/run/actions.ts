@@ -39,6 +39,7 @@ import { ANY_NODE, taskWithId } from "../../orchestrator/new-task.ts";
 import { newService } from "../../orchestrator/next-spec.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
+import { ranImageOf, withRanImage } from "../../volumes/ran-images.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { sharingOf, wantedService } from "../stacks/deploy.ts";
@@ -106,7 +107,9 @@ function createRun(
     if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
   }
   const { service, revision } = newService(id, spec, origin.login, now);
-  withinTaskLimit(id, memory, () => tx.create("service", { ...service, specSince: tx.index }))(tx);
+  const hasImage = stored !== undefined && imageOf(stored.spec) === imageOf(spec);
+  const job = withRanImage(service, hasImage ? ranImageOf(stored, stored.specVersion) : undefined);
+  withinTaskLimit(id, memory, () => tx.create("service", { ...job, specSince: tx.index }))(tx);
   keepRevision(tx, askedBy(revision, client));
   const TaskID = newId() as TaskId;
   // The container waits, prepared, until its client is connected to it.
