@@ -76,6 +76,14 @@ function hasData(service: Service): boolean {
   return writes && hasOwnData(service);
 }
 
+/** Returns the image of the volume's writer, or of a removed one. A database's outranks others. */
+export function imageOfVolume(tx: ReadTx, name: string): string | undefined {
+  const running = mountersOfNames(tx, [name])
+    .filter((one) => hasOwnData(one) && writtenBy(one).some((storage) => storage.name === name))
+    .flatMap((one) => pinnedImageOf(one) ?? []);
+  return running.find(databaseOfImage) ?? running[0] ?? tx.get("volumeHome", name)?.image;
+}
+
 /** Leaves a removed service's image with its volumes, because only a stack's mounts leave records. */
 export function noteImageAtHomes(tx: WriteTx, service: Service): void {
   const image = pinnedImageOf(service);

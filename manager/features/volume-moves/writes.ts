@@ -20,6 +20,7 @@ import { isSameSlot } from "../../volumes/claim.ts";
 import { hasOtherData, passHolding, settleDisputes } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { homeAt, writeHome } from "../../volumes/home.ts";
+import { imageOfVolume } from "../../volumes/image-of-data.ts";
 import { noteOtherData, noteRestore } from "../../volumes/last-backup.ts";
 import { endSpread } from "../../volumes/mounts/records.ts";
 import { bindOwner } from "../../volumes/owner.ts";
@@ -108,6 +109,8 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
     const before = tx.get("volumeHome", name);
     const identity = done(index, "target")?.identity ?? "";
     const { hostnames } = tx.get("volumeHome", snapshot?.fromVolume ?? name) ?? {};
+    const source = tx.level >= 8 ? snapshot?.fromVolume : undefined;
+    const image = source === undefined ? before?.image : imageOfVolume(tx, source);
     // The new home has no former one, because the old copy must never become the home by itself.
     const after: VolumeHome = {
       ...homeAt(name, move.targetId, view.nodeOf, undefined),
@@ -115,7 +118,7 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
       identity,
       ...(before?.series !== undefined && { series: before.series }),
       ...(hostnames && { hostnames }),
-      ...(before?.image !== undefined && { image: before.image }),
+      ...(image !== undefined && { image }),
     };
     const records = recordsOf(tx);
     const isTaken = (one: VolumeCopy): boolean =>

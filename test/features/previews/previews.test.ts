@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { outdatedInPreview } from "../../../manager/features/stacks/variables/inherited.ts";
 import { reportVariables } from "../../../manager/features/stacks/variables/routes.ts";
+import { imageOfData } from "../../../manager/volumes/image-of-data.ts";
 import { SNAPSHOT_WRITES } from "../../lib/model-disk.ts";
 import {
   app,
@@ -154,6 +155,18 @@ describe("a preview's data", () => {
     expect((await admin.open("pr-1")).Restores).toEqual([]);
     await cluster.up("pr-1");
     expect(contentOf("staging-pr-1_data")).toBeGreaterThan(first);
+  });
+
+  test("keep the image that has written them in the parent", async () => {
+    const Image = `app:1@sha256:${"1".repeat(64)}`;
+    await admin.update("staging_db", ({ TaskTemplate: task }) => ({
+      TaskTemplate: { ...task, ContainerSpec: { ...task.ContainerSpec, Image } },
+    }));
+    await cluster.run(20);
+    await admin.open();
+    await cluster.run(5);
+    const [, db] = shopIn(STACK).Services;
+    expect(cluster.store.view((tx) => imageOfData(tx, db)).image).toBe(Image);
   });
 
   test.each(["hangs", "fails", "is cancelled"])(
