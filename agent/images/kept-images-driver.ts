@@ -51,7 +51,9 @@ export async function settleKept(
   if (!found.includes("@") || found.endsWith(kept.pinned.slice(kept.pinned.indexOf("@"))))
     return settled;
   const name = nameOfImage(image);
-  const update = sh`docker service update --image ${name} ${spec.Name ?? ""}`;
+  // The docker CLI 29 looks up no digest, so the name that the spec has would change nothing.
+  const newer = kept.image.includes("@") ? name : found;
+  const update = sh`docker service update --image ${newer} ${spec.Name ?? ""}`;
   const ahead = write.pull ? "deploy with --pull always" : `run \`${update}\``;
   const note = `a newer ${name} exists, but ${spec.Name} keeps the image that wrote the data. To take the newer one, ${ahead}`;
   return { ...settled, warnings: [...settled.warnings, note], isOutdated: true };

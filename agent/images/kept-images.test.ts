@@ -8,8 +8,8 @@ const EMPTY_LOGIN = btoa(JSON.stringify({ serveraddress: "reg.example" }));
 /** The data have the image `@old`, and the registry has `@new`. Returns the digest that the service gets. */
 async function settle(name, how = {}) {
   const { pull, login = "", isBuilt, hasData = true, here, elsewhere, told, ...rest } = how;
-  const { image = name, Labels, Runtime, isNew, query = "" } = rest;
-  const kept = { image: `${name}@old`, platforms: [], pinned: `${name}@old` };
+  const { image = name, Labels, Runtime, isNew, query = "", stored = `${name}@old` } = rest;
+  const kept = { image: stored, platforms: [], pinned: `${name}@old` };
   const options = {
     images: { report: async () => ({ record: {}, details: here && { digests: [here] } }) },
     nodes: { api: async () => (hasData ? kept : null) },
@@ -83,6 +83,11 @@ test("only a deploy without a policy hears of the newer image", async () => {
   });
   expect((await settle("mongo:8")).warnings[0]).toContain("service update --image mongo:8 db");
   expect((await settle("mongo:8", { pull: "missing" })).warnings).toEqual([]);
+});
+
+test("the advice names the digest if the service's spec has none", async () => {
+  const { warnings } = await settle("mongo:8", { stored: "mongo:8" });
+  expect(warnings[0]).toContain("service update --image mongo:8@new db");
 });
 
 test("the policy never refuses an image that no node has", async () => {

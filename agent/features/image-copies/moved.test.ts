@@ -105,7 +105,7 @@ test.each([
   const { prepare } = await nodeWith({ registry: [NEW], answerTo });
   await expect(prepare({ movedTaskId: "t2" })).rejects.toMatchObject({
     name: "TaskWaits",
-    message: expect.stringContaining("update the service with --force"),
+    message: expect.stringContaining("`skep status` says how to run"),
     shown: { reason: { kind: "no-image", image: OLD.RepoDigests[0] } },
   });
 });

@@ -98,7 +98,7 @@ class Unanswered extends ClusterError {
 
 /** The tag's image may be a new major version, which would convert the data for good. */
 function waitForEarlier(earlier: string, tag: string): TaskWaits {
-  const detail = `it last ran with the task's data. To run what ${tag} names now, update the service with --force and --image`;
+  const detail = `it last ran with the task's data. \`skep status\` says how to run what ${tag} names now`;
   return new TaskWaits(taskError({ kind: "no-image", image: earlier, detail }));
 }
 
