@@ -15,6 +15,7 @@ import { waitsFor } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan, PlanContext } from "./context.ts";
 import { removals } from "./orchestrator-actions.ts";
+import { retreatOf } from "./retreat.ts";
 import type { Slot } from "./service-view.ts";
 import { rankOf, takeTurn } from "./turns.ts";
 
@@ -42,7 +43,7 @@ function scaleUp(plan: Plan, service: Service, missing: number): void {
   const { view } = plan;
   let slot = view.lowestFree;
   let isPrefix = true;
-  const seen = serviceForTask(plan, service);
+  const seen = retreatOf(plan, service) ?? serviceForTask(plan, service);
   for (let made = 0; made < missing; slot++) {
     if (view.slots.get(String(slot))?.occupied) {
       if (isPrefix) view.lowestFree = slot + 1;

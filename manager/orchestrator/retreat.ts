@@ -10,6 +10,7 @@ import { mayRunTwice, writesData } from "../../shared/domain/specs/update-order.
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../volumes/home.ts";
 import type { Plan } from "./context.ts";
+import { compareSpecs } from "./dirty.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { hasFailedByRequests, isLost, restartRulesOf, updateRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
@@ -21,6 +22,23 @@ interface Replica {
   readonly fresh: readonly Task[];
 }
 
+/** Returns the service with the spec that its replicas go back to, if they do. */
+export function retreatOf(plan: Plan, service: Service): Service | undefined {
+  const { view } = plan;
+  // Where one task serves, each stop is a switchover of its own.
+  if (!hasFailedByRequests(service) || view.stale.size === 0 || view.serve === "one")
+    return undefined;
+  const serving = [...view.slots.values()]
+    .flatMap((slot) => replicaOf(plan, slot).old)
+    .filter((task) => serves(plan, service, task));
+  // An update that had failed before this one may have left tasks too.
+  const specVersion = serving.reduce((least, one) => Math.min(least, one.specVersion), Infinity);
+  const spec = view.specOf(specVersion);
+  // A task that is only on the wrong node has the new version.
+  if (spec === undefined || compareSpecs(spec, service.spec) !== "task") return undefined;
+  return { ...service, spec, specVersion };
+}
+
 /** @param mayUpdate false for slots to ignore, on paused nodes */
 export function planRetreat(
   plan: Plan,
@@ -28,17 +46,10 @@ export function planRetreat(
   mayUpdate: (key: string) => boolean,
 ): void {
   const { view, context } = plan;
-  // Where one task serves, each stop is a switchover of its own.
-  if (!hasFailedByRequests(service) || view.stale.size === 0 || view.serve === "one") return;
-  const serves = (task: Task): boolean =>
-    hasArrived(service, task) && !isLost(context.nodes.get(task.nodeId));
+  const before = retreatOf(plan, service);
+  if (before === undefined) return;
+  const { spec } = before;
   const replicas = [...view.slots.values()].map((slot) => replicaOf(plan, slot));
-  const serving = replicas.flatMap(({ old }) => old.filter(serves));
-  // An update that had failed before this one may have left tasks too.
-  const specVersion = serving.reduce((least, one) => Math.min(least, one.specVersion), Infinity);
-  const spec = view.specOf(specVersion);
-  if (spec === undefined) return;
-  const before: Service = { ...service, spec, specVersion };
   const startsFirst =
     updateRulesOf(service, context).startFirst && mayRunTwice(spec) && !mayLackRoom(spec);
   const hasData = writesData(spec) || writesData(service.spec);
@@ -46,7 +57,7 @@ export function planRetreat(
   for (const { slot, old, fresh } of replicas) {
     if (fresh.length === 0 || plan.changed.has(slot.key) || !mayUpdate(slot.key)) continue;
     const stops = fresh.map((task) => desire(task, "shutdown"));
-    if (old.some(serves)) plan.act(...stops);
+    if (old.some((task) => serves(plan, service, task))) plan.act(...stops);
     if (old.length > 0) continue;
     // The new version has had this replica's data to itself, and may have changed them.
     if (hasData && slot.tasks.some((task) => hasRun(task) && !isOld(plan, task))) continue;
@@ -59,6 +70,10 @@ export function planRetreat(
       plan.act(...stops, { table: "task", kind: "create", after });
     }
   }
+}
+
+function serves({ context }: Plan, service: Service, task: Task): boolean {
+  return hasArrived(service, task) && !isLost(context.nodes.get(task.nodeId));
 }
 
 function isOld({ view, context }: Plan, task: Task): boolean {

@@ -65,7 +65,7 @@ export interface SiteOrder {
 }
 
 /** Names a few running tasks of each version, for the edge's own requests. */
-export interface TrialOrder {
+interface TrialOrder {
   readonly new: readonly TaskId[];
   readonly old: readonly TaskId[];
   /** The new version is suspected. `canary` then divides the requests between the versions. */

@@ -10,7 +10,8 @@ import { roleOf } from "../../../../shared/domain/verdict/role.ts";
 import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { specRevisionId, type TaskId } from "../../../../shared/util/ids.ts";
-import { changeSince } from "../../../orchestrator/dirty.ts";
+import { changeSince, compareSpecs } from "../../../orchestrator/dirty.ts";
+import { historyOf } from "../../../orchestrator/history.ts";
 import { rollbackOf } from "../../../orchestrator/next-spec.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { comparingPercentOf } from "./compare.ts";
@@ -21,12 +22,19 @@ const ASKED_TASKS = 8;
 /** By then the tasks of a lost node have been replaced, if they can be. */
 const LOST_NODE_MS = 120_000;
 
-/** True while the site's update goes on, or its canary waits. A rollback is never judged. */
+/**
+ * True while the site's update goes on, or its canary waits. A rollback is never judged, and
+ * neither is an update that only moves the last finished version to other nodes.
+ */
 export function isJudged(tx: ReadTx, service: Service): boolean {
   const goesOn = service.updateStatus?.state === "updating" || service.canary?.phase === "waiting";
   if (!goesOn || tx.level < LEVEL || isHeld(service)) return false;
-  const revision = tx.get("specRevision", specRevisionId(service.id, service.specVersion));
-  return revision === undefined || rollbackOf(revision) === undefined;
+  const revisionOf = (version: number) =>
+    tx.get("specRevision", specRevisionId(service.id, version));
+  const revision = revisionOf(service.specVersion);
+  if (revision !== undefined && rollbackOf(revision) !== undefined) return false;
+  const finished = revisionOf(historyOf(service).at(-1) ?? 0);
+  return finished === undefined || compareSpecs(finished.spec, service.spec) !== "placement";
 }
 
 export function isOutdated(tx: ReadTx, service: Service, task: Task): boolean {

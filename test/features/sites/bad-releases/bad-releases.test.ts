@@ -133,6 +133,50 @@ test.each([
   expect([status().state, images()]).toEqual(["completed", all("web:2")]);
 });
 
+test("moves a site to other nodes, whatever an earlier version has answered", async () => {
+  const more = { UpdateConfig: { Parallelism: 1, Monitor: 20e9 }, TaskTemplate: {} };
+  const { deploy, run, failing, status, tasks } = await visited(more);
+  await deploy(2);
+  await run(30);
+  failing["web:2"] = 0.3;
+  await run(30);
+  more.TaskTemplate = { Placement: { Constraints: ["node.id!=c"] } };
+  await deploy(2);
+  await run(40);
+  expect([status().state, status().requests]).toEqual(["completed", undefined]);
+  expect(tasks().filter(({ nodeId }) => nodeId !== "c")).toHaveLength(3);
+});
+
+test("starts no task for a retreat to a version that differs only in its nodes", async () => {
+  const more = { UpdateConfig: { Order: "stop-first", Parallelism: 0 }, TaskTemplate: {} };
+  const { deploy, run, failing, status, tasks } = await visited(more);
+  failing["web:2"] = 0.3;
+  await deploy(2);
+  await run(20);
+  more.UpdateConfig = { Order: "start-first", Parallelism: 1, Delay: 60e9 };
+  more.TaskTemplate = { Placement: { Constraints: ["node.id==a"] } };
+  await deploy(2);
+  await run(20);
+  // The first replica has not finished its move.
+  expect([status().reason?.kind, tasks().length]).toEqual(["more-errors", 4]);
+});
+
+test("gives the old version to the replicas that the load adds after a bad verdict", async () => {
+  const { cluster, deploy, run, failing, images } = await visited();
+  failing["web:2"] = 0.2;
+  await deploy(2);
+  await run(20);
+  const scale = { replicas: 4, isPinned: false, sinceMs: 0, reason: "" };
+  const { id, specVersion } = cluster.service("web");
+  const bad = () =>
+    cluster.store
+      .view((tx) => tx.by("task", "service", id))
+      .filter((task) => task.slot === 4 && task.specVersion === specVersion);
+  await cluster.store.update((tx) => tx.update("service", { ...tx.get("service", id), scale }));
+  await run(10);
+  expect([bad(), images()]).toEqual([[], [...all("web:1"), "web:1"]]);
+});
+
 test("never judges a rollback", async () => {
   const { cluster, deploy, run, failing, images, status } = await visited();
   await deploy(2);
