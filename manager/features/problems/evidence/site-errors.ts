@@ -55,6 +55,13 @@ export function siteErrorsOf({ tx, views, now }: Scene, service: Service): SiteE
   };
 }
 
+/** True if all errors of the last minute are those of tasks that have been stopped since. */
+export function haveErrorsLeft(scene: Scene, service: Service): boolean {
+  const byTask = scene.views.read(ANSWER_BOOK)?.tasksOf(service.id, scene.now);
+  const hadErrors = byTask?.values().some(({ errors }) => errors > 0) === true;
+  return hadErrors && siteErrorsOf(scene, service) === undefined;
+}
+
 /** Managers copy and save each change of a text, so it must not follow each request. */
 function roughShareOf(counts: AnswerCounts): string {
   const percent = 100 * errorShareOf(counts);

@@ -32,7 +32,7 @@ import { counted, hashOf, namesOf, sentence } from "../../../checks/wording.ts";
 import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";
-import { risenErrorFindings, siteErrorsOf } from "./site-errors.ts";
+import { haveErrorsLeft, risenErrorFindings, siteErrorsOf } from "./site-errors.ts";
 
 /** What the edges say about one site, as far as the store agrees. */
 interface Complaint {
@@ -83,7 +83,9 @@ export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Findin
     complaints.filter(isFailure).map(({ service }) => service.id),
   );
   const isNotice = (one: Complaint): boolean =>
-    !isFailure(one) && !(one.cause === "errors" && risen.has(one.service.id));
+    one.cause === "errors"
+      ? !risen.has(one.service.id) && !haveErrorsLeft(scene, one.service)
+      : !isFailure(one);
   return [
     ...[...failures].flatMap(([key, alike]) => {
       const finding = findingOf(scene, key, alike);

@@ -1,6 +1,9 @@
 import { expect, onTestFinished, test } from "vitest";
 import { restsReserve } from "../../../../manager/dispatcher/serving-tasks.ts";
-import { siteErrorsOf } from "../../../../manager/features/problems/evidence/site-errors.ts";
+import {
+  haveErrorsLeft,
+  siteErrorsOf,
+} from "../../../../manager/features/problems/evidence/site-errors.ts";
 import { ANSWER_BOOK } from "../../../../manager/features/sites/trial/answer-book.ts";
 import { chanceOf } from "../../../../manager/features/sites/trial/compare.ts";
 import { isJudged } from "../../../../manager/features/sites/trial/judged.ts";
@@ -298,6 +301,21 @@ test("names the one replica that fails, and the site's rate", async () => {
   expect(cluster.store.view((tx) => siteErrorsOf(scene(tx), cluster.service("web")))).toMatchObject(
     { share: "about 35%", replicas: "s_web.2", areMany: true },
   );
+});
+
+test("takes a site's errors to be over once the tasks that made them have left", async () => {
+  const { cluster, deploy, run, failing } = await visited();
+  const scene = (tx) => ({ tx, views: cluster.views, now: cluster.clock.now() });
+  const haveLeft = () =>
+    cluster.store.view((tx) => haveErrorsLeft(scene(tx), cluster.service("web")));
+  expect(haveLeft()).toBe(false);
+  failing["web:2"] = 0.2;
+  await deploy(2);
+  await run(20);
+  expect(haveLeft()).toBe(true);
+  failing["web:1"] = 0.2;
+  await run(2);
+  expect(haveLeft()).toBe(false);
 });
 
 test("judges no update while a manager of the last release may read the log", () => {
