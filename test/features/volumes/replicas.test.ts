@@ -444,9 +444,14 @@ describe("a volume that an earlier release has split", () => {
     const shop = await open();
     await shop.up(web(1, { on: "b" }));
     await shop.scaleUnchecked(2);
-    const before = shop.index();
+    const running = () => [
+      shop.cluster.store.view((tx) => tx.by("service", "name", "shop_web")[0].specVersion),
+      shop.cluster.tasks("shop_web"),
+    ];
+    const before = running();
+    // This deploy notes that the count is now the file's, and leaves the spec.
     await shop.up(web(2, { on: "b" }));
-    expect(shop.index()).toEqual(before);
+    expect(running()).toEqual(before);
     expect(await shop.up(web(3))).toBe("");
     await shop.cluster.run(30);
     expect(shop.nodes()).toEqual(["b", "b", "b"]);
