@@ -12,7 +12,7 @@ import { parseFolderName, shownName, titleOf } from "../../shared/domain/volumes
 import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { sharesHome } from "../../shared/domain/volumes/shared-home.ts";
 import type { Harm } from "../../shared/node/judge.ts";
-import { sh } from "../../shared/util/command-line.ts";
+import { inOrder, sh } from "../../shared/util/command-line.ts";
 import { tally } from "../../shared/util/tally.ts";
 import { ALL_SPECS, type ChangeRule, type ClientChange } from "../judge/change.ts";
 import { needsOf } from "./claim.ts";
@@ -20,7 +20,7 @@ import { binds, isAt, isReachable } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { hasOwnData } from "./mounts/records.ts";
 import { allowsSeveralWriters, hasFollowingVolumes, waitsForHome } from "./policy.ts";
-import { nodeWord } from "./recovery.ts";
+import { liftCommands, nodeWord } from "./recovery.ts";
 import { followedHomes } from "./shared-folders.ts";
 import { isUnderWay } from "./under-way.ts";
 import { VolumeView } from "./volume-view.ts";
@@ -48,7 +48,7 @@ export const HELD_TASK: ChangeRule = {
         stored && mostTasks(stored.spec) > 0
           ? waitsAlready(earlier, stored)
           : hold?.homes.some((home) => isLost(view, home));
-      return hold === undefined || waits ? [] : harmOf(view, service, stored, hold);
+      return hold === undefined || waits ? [] : harmOf(view, earlier, service, hold);
     });
   },
 };
@@ -141,7 +141,8 @@ function waitsAlready(view: VolumeView, service: Service): boolean {
   return holdOf(view, service) !== undefined || homesBySlot(view, service).flat().some(isAway);
 }
 
-function harmOf(view: VolumeView, service: Service, stored: Service | undefined, hold: Hold): Harm {
+function harmOf(view: VolumeView, earlier: VolumeView, service: Service, hold: Hold): Harm {
+  const stored = earlier.service(service.id);
   const { Name: name = "" } = service.spec;
   const { cause, homes, allowed } = hold;
   const places = homes.map(({ id, hostname }) => `the ${titleOf(id)} is on ${hostname}`);
@@ -154,7 +155,7 @@ function harmOf(view: VolumeView, service: Service, stored: Service | undefined,
   const away = homes.filter((home) => !isAt(home, target.id, view.nodeOf));
   const ways = [
     ...(cause === "excluded" ? followAdvice(service) : []),
-    moveAdvice(view, away, target),
+    moveAdvice(earlier, away, target),
     `To start without the data, add the label ${VOLUME_LABEL.name}=anywhere`,
   ];
   const text = `${name} could not start: ${[...new Set(places)].join(", ")}, and ${CAUSES[cause]}`;
@@ -170,6 +171,7 @@ function followAdvice({ id, spec }: Service): readonly string[] {
     : [];
 }
 
+/** @param view as it is without the refused change */
 function moveAdvice(view: VolumeView, away: readonly VolumeHome[], target: Node): string {
   const [host, node] = [hostnameOf(target), nodeWord(view, target)];
   const names = [...new Set(away.map(({ id }) => shownName(id)))];
@@ -177,8 +179,7 @@ function moveAdvice(view: VolumeView, away: readonly VolumeHome[], target: Node)
   if (away.some(({ id, isBound }) => isBound || parseFolderName(id)))
     return `To run it on ${host}, first stop the services that have these data, copy them there, and run ${use}`;
   const move = `\`${sh`skep volume move ${names[0] ?? ""} ${node}`}\``;
-  return (
-    `To move the data to ${host} first, run ${move}, while no constraint of their services excludes ` +
-    `that node. If it has a copy that is right, run ${use}`
-  );
+  const lifts = liftCommands(view, names, target);
+  const steps = lifts.length === 0 ? move : `\`${inOrder(lifts)}\` and then ${move}`;
+  return `To move the data to ${host} first, run ${steps}. If that node has a copy that is right, run ${use} in place of the move`;
 }

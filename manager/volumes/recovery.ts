@@ -256,9 +256,17 @@ export function emptyStartOf(records: VolumeRecords, names: readonly string[]): 
     const home = records.homeOf(name);
     return binds(home) && !parseFolderName(name) && isLost(records, home);
   });
-  const lifts = [...liftsOf(records, servicesOfAll(records, lost), undefined)];
-  const updates = lifts.map(([service, constraints]) => updateCommand(service, constraints));
-  return inOrder([...updates, forgetCommand(names)]);
+  return inOrder([...liftCommands(records, lost, undefined), forgetCommand(names)]);
+}
+
+/** Returns the updates that let the services of these volumes run on the target. */
+export function liftCommands(
+  records: VolumeRecords,
+  names: readonly string[],
+  target: Node | undefined,
+): readonly CommandLine[] {
+  const lifts = liftsOf(records, servicesOfAll(records, names), target);
+  return Array.from(lifts, ([service, constraints]) => updateCommand(service, constraints));
 }
 
 function forgetCommand(names: readonly string[]): CommandLine {
