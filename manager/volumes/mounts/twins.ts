@@ -7,16 +7,33 @@ import { databaseOfImage } from "../../../shared/domain/images/databases.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { type Described, storagesOf } from "../../../shared/domain/volumes/storage.ts";
+import { isAtOrIn } from "../../../shared/domain/volumes/folders.ts";
+import {
+  type Described,
+  type Storage,
+  storagesOf,
+  writtenBy,
+} from "../../../shared/domain/volumes/storage.ts";
 
 /** What may stand before a server's name in a command. */
 const LAUNCHER = /^(\S*sh -\w*c |\S*entrypoint\S* |exec )*/;
 /** Clients and Skep derive these labels from the names and the rest of the spec. */
 const DERIVED_LABEL = /^(com\.docker\.|io\.skep\.|skep\.paths$)/;
 
-/** Twins have the same key. */
-export function twinKeyOf(service: Described): string {
-  return databaseServedBy(service.spec) ?? JSON.stringify(withoutName(service));
+/** Twins have the same key. A database has no twin on a storage that is not the one of its data. */
+export function twinKeyOf(service: Described, storage?: Storage): string {
+  const database = databaseServedBy(service.spec);
+  if (database === undefined) return JSON.stringify(withoutName(service));
+  return storage && hasDataElsewhere(service, storage) ? service.id : database;
+}
+
+/** Servers with a volume each often share one more, for certificates, dumps or an archive. */
+function hasDataElsewhere(service: Described, { target }: Storage): boolean {
+  const { folders = [] } = databaseOfImage(imageOf(service.spec)) ?? {};
+  if (folders.some((folder) => isAtOrIn(target, folder) || isAtOrIn(folder, target))) return false;
+  return writtenBy(service).some(
+    (one) => one.origin === undefined && folders.some((folder) => isAtOrIn(one.target, folder)),
+  );
 }
 
 /** Returns undefined for a database's client, such as `pg_dump` from the same image. */
@@ -50,6 +67,7 @@ function withoutName(service: Described): readonly unknown[] {
   return [
     programOf(image, spec.Name) && image.replace(/:latest$/, ""),
     [...Command, ...Args],
+    [container.Dir ?? "", container.User ?? ""],
     lists.map((list) => list.toSorted()),
   ];
 }

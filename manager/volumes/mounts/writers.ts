@@ -89,7 +89,8 @@ export function otherWriterOf(
       origin: isOrphan ? originOf(other, files?.names ?? []) : "other",
       isNew: before === undefined,
       takesItsPlace: programIn(service) === programIn(other) || theirs.target === storage.target,
-      isTwin: twinKeyOf(service) === twinKeyOf(other) && hasOneWriter(other, theirs),
+      isTwin:
+        twinKeyOf(service, storage) === twinKeyOf(other, theirs) && hasOneWriter(other, theirs),
       hasCompany: services.some(
         (third) =>
           third.id !== other.id && programIn(third) === programIn(other) && hasWritten(third),
@@ -107,7 +108,7 @@ export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
     .flatMap((service) => writtenBy(service).map((storage) => ({ service, storage })));
   const groups = Map.groupBy(
     writers,
-    ({ service, storage }) => `${storage.device ?? storage.name} ${twinKeyOf(service)}`,
+    ({ service, storage }) => `${storage.device ?? storage.name} ${twinKeyOf(service, storage)}`,
   );
   return [...groups.values()].flatMap((group) => {
     const twins = group.filter(({ service, storage }) =>

@@ -153,6 +153,8 @@ describe("a second writer that the docker CLI adds to a stack", () => {
     ["other variables", [{ Env: ["QUEUE=a"] }, { Env: ["QUEUE=b"] }]],
     ["another command", [{}, { Args: ["work"] }]],
     ["another image", [{}, { Image: "restic" }]],
+    ["another working folder", [{ Dir: "/app/mail" }, { Dir: "/app/thumbnails" }]],
+    ["another user", [{}, { User: "cron" }]],
     ["a database's client", [POSTGRES, { ...POSTGRES, Args: ["pg_dump", "-U", "postgres"] }]],
   ])("starts with %s", async (_name, containers) => {
     const shop = await openShop();
@@ -178,6 +180,18 @@ describe("a second writer that the docker CLI adds to a stack", () => {
     await shop.cluster.remove("shop_db");
     await dockerDeploy(shop, [pg]);
     expect(shop.cluster.nodesOf("shop_pg")).toHaveLength(1);
+  });
+
+  test.each([
+    ["postgres:17", "/var/lib/postgresql/data"],
+    ["elasticsearch:9", "/usr/share/elasticsearch/data"],
+  ])("of %s may share a volume beside the one of its own data", async (Image, folder) => {
+    const shop = await openShop();
+    const server = (name, data, more) => app(name, [`${data}:${folder}`, `${more}:/x`], { Image });
+    await dockerDeploy(shop, [server("a", "one", "certs"), server("b", "two", "certs")]);
+    expect(shop.cluster.nodeOf("shop_b")).toBe(shop.cluster.nodeOf("shop_a"));
+    expect(shop.cluster.store.view(twinWritersOf)).toEqual([]);
+    await expect(dockerDeploy(shop, [server("c", "one", "logs")])).rejects.toThrow("Two writers");
   });
 });
 
