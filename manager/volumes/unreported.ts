@@ -10,7 +10,7 @@ import { isStopped } from "../../shared/domain/specs/stopped.ts";
 import { otherError, type TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
-import { covers, keepsImageVolumes } from "../../shared/domain/volumes/image-volumes.ts";
+import { covers, isScratch, keepsImageVolumes } from "../../shared/domain/volumes/image-volumes.ts";
 import { mayTie, plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import type { State } from "../store/state.ts";
@@ -49,11 +49,13 @@ export function isUnchecked(service: Service): boolean {
   return service.hasUncheckedVolumes === true && !isStopped(service);
 }
 
-/** Returns the image's `VOLUME` paths that the spec leaves to the engine, if a node has read them. */
+/** Returns the image's `VOLUME` paths that may have data in an anonymous volume, if a node has read them. */
 export function openPathsOf(service: Service): readonly string[] | undefined {
   const { spec } = service;
   if (!keepsImageVolumes(spec) || !waitsForHome(spec, true)) return [];
-  return imageVolumesOf(service)?.paths.filter((path) => !covers(spec, path));
+  return imageVolumesOf(service)?.paths.filter(
+    (path) => !covers(spec, path) && !isScratch(spec, path),
+  );
 }
 
 export function uncheckedReason(view: VolumeView, { serviceId }: Task): TaskError | undefined {
