@@ -62,3 +62,17 @@ test("leaves bare ids of tasks to `docker inspect`", () => {
 test("refuses a beginning that several ids have", () => {
   expect(() => find("aaaaaaaaaaaa")).toThrow("is ambiguous: tasks");
 });
+
+test("finds a task by its kept host name, unless another one has that too", async () => {
+  const hostname = "0123456789ab";
+  const add = (id: string, state: TaskOptions["state"]) =>
+    store.update((tx) => {
+      tx.raiseLevel();
+      tx.create("task", { ...started(id, "logger", { slot: 3, state }, id), hostname });
+    });
+  await add("ended", "failed");
+  await add("current", "running");
+  expect(find(hostname, false)).toBe("current");
+  await add("namesake", "starting");
+  expect(find(hostname, false)).toBeUndefined();
+});

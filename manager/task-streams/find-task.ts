@@ -1,6 +1,6 @@
 /** Finds the task that a user means by the name or the id of a container. */
 import type { Task } from "../../shared/domain/objects.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isOnNode } from "../../shared/domain/task-state.ts";
 import { slotName, taskName } from "../../shared/domain/tasks/task-name.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -10,7 +10,7 @@ import type { ReadTx } from "../store/types.ts";
 const MIN_ID_LENGTH = 12;
 
 /**
- * @param input `web.1`, `web.1.TASK`, a container's id, or a task's id if `taskIds` is set
+ * @param input `web.1`, `web.1.TASK`, a container's id, a kept host name, or a task's id if `taskIds` is set
  * @returns undefined when no task with a container is meant
  * @throws INVALID_ARGUMENT when an id's beginning is that of several tasks
  */
@@ -29,9 +29,14 @@ export function findTask(
   }
   if (input.length < MIN_ID_LENGTH) return undefined;
   const ofContainer: Task[] = [];
+  const hosts: Task[] = [];
   for (const task of tx.all("task")) {
+    if (task.hostname === input && isOnNode(task)) hosts.push(task);
     if (task.status.container?.containerId.startsWith(input)) ofContainer.push(task);
   }
+  // Programs find their own container by their host name. A preview may have the same one.
+  const [host, namesake] = hosts;
+  if (host !== undefined && namesake === undefined && hasContainer(host)) return host;
   const byId = taskIds ? tx.byIdPrefix("task", input, 2).filter(hasContainer) : [];
   const found = [...ofContainer, ...byId];
   if (found.length > 1) {
