@@ -139,13 +139,13 @@ export class MemoryLedger {
     return served > Number(slot?.isServed ?? false) || (restarting > 0 && !slot?.isRestarting);
   }
 
-  /** True if another task of the slot is wanted, on a node that is not down. */
+  /** True if another task of the slot is wanted, on a node that is neither down nor drained. */
   hasElder(task: Task): boolean {
     const isElder = ({ task: other, nodeId }: Charge): boolean =>
       other !== undefined &&
       other.id !== task.id &&
       isWanted(other) &&
-      !this.#loadOf(nodeId).isDown;
+      this.#loadOf(nodeId).keepsTasks;
     return this.#slotOf(task)?.charges.some(isElder) === true;
   }
 

@@ -66,6 +66,27 @@ test("lets extra replicas wait after a loss, under any leader, until the node re
   expect(highest(cluster)).toBeLessThan(0.8);
 });
 
+test.each(["start-first", "stop-first"])("overfills no node in a drain, %s", async (Order) => {
+  const cluster = await shop(app(6, {}, { UpdateConfig: { Order } }));
+  await cluster.setAvailability("c", "drain");
+  await cluster.pass(90);
+  expect(highest(cluster)).toBeLessThan(0.8);
+  expect(cluster.waiting("web")).toHaveLength(2);
+  await cluster.setAvailability("c", "active");
+  await cluster.pass(30);
+  expect([cluster.nodesOf("web"), cluster.waiting("web")]).toEqual(["aabbcc", []]);
+});
+
+test("moves a drained node's only replica although it fits nowhere", async () => {
+  const cluster = await clusterOf(1_000, 1_000);
+  await cluster.add("x", 700, app(1, on("a")));
+  await cluster.add("mail", 280);
+  await cluster.pass(40);
+  await cluster.setAvailability("b", "drain");
+  await cluster.pass(30);
+  expect(cluster.nodesOf("mail")).toBe("a");
+});
+
 test("keeps room for a single replica, which fails over later than the others", async () => {
   const cluster = await clusterOf(1_000, 1_000);
   await cluster.setAvailability("a", "pause");
