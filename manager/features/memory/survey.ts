@@ -1,7 +1,7 @@
 /** Finds what the metrics and the notices say of the whole cluster's memory. It reads all tasks. */
 
 import { marginOf } from "../../../shared/domain/memory/margin.ts";
-import type { Node } from "../../../shared/domain/objects.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -41,10 +41,10 @@ export function surveyOf(tx: ReadTx, now: Instant): Survey | undefined {
     rooms.set(id, room);
     if (room < marginOf(totalBytes)) full.set(id, one.node);
   }
-  const services = [...tx.all("service")].filter(
-    (one) => one.rebalance?.state !== "moving" && whyUnmoved(tx, one, false) === undefined,
-  );
-  const moves = planRebalance(tx, services, MAX_MOVES, now);
+  const services = [...tx.all("service")]
+    .filter((one) => full.size > 0 || hasLeftNode(tx, one))
+    .filter((one) => one.rebalance?.state !== "moving" && whyUnmoved(tx, one, false) === undefined);
+  const moves = services.length === 0 ? [] : planRebalance(tx, services, MAX_MOVES, now);
   const relieved = [...new Set(moves.flatMap(({ task }) => full.get(task.nodeId) ?? []))];
   const spreading = moves.filter((move) => spreadsAgain(tx, move));
   return {
@@ -53,6 +53,11 @@ export function surveyOf(tx: ReadTx, now: Instant): Survey | undefined {
     relieved,
     notices: rebalanceNotices(relieved, spreading),
   };
+}
+
+function hasLeftNode(tx: ReadTx, { id }: Service): boolean {
+  const byNode = Map.groupBy(tx.by("task", "service", id), ({ nodeId }) => nodeId);
+  return byNode.values().some((tasks) => !tasks.some(isWanted));
 }
 
 /** True if the move takes one of several replicas back to a node that has lost all of them. */

@@ -9,6 +9,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { tally } from "../../../shared/util/tally.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
+import { rejectionOf } from "../../scheduler/filters.ts";
 import { Placer } from "../../scheduler/placer.ts";
 import type { SchedulerNode } from "../../scheduler/scheduler-node.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
@@ -25,7 +26,7 @@ export interface Shortage {
   readonly overfull: readonly Overfull[];
 }
 
-export interface Overfull {
+interface Overfull {
   readonly nodeId: NodeId;
   readonly bytes: number;
   /** True if the node's margin would not hold the excess, so that the kernel may have to kill. */
@@ -65,9 +66,12 @@ interface Rehearsal {
 function lose(rehearsal: Rehearsal, node: Node): Shortage {
   const { tx, view, placer, now } = rehearsal;
   const down = silenced(node, now);
+  const standIns = standInsFor(rehearsal, down);
+  // Each replacement, and the room that is kept for it, fills at most one other machine.
+  if (standIns.every((task) => fitsOnMore(rehearsal, task, 2 * standIns.length)))
+    return { nodeId: node.id, waiting: [], overfull: [] };
   view.apply({ table: "node", kind: "update", before: node, after: down }, now);
   placer.beginPass();
-  const standIns = standInsFor(rehearsal, down);
   const waiting: Shortage["waiting"][number][] = [];
   const added = new Map<SchedulerNode, number>();
   for (const task of standIns) {
@@ -93,6 +97,22 @@ function lose(rehearsal: Rehearsal, node: Node): Shortage {
   for (const { id } of standIns) view.removeTask(id);
   view.apply({ table: "node", kind: "update", before: down, after: node }, now);
   return { nodeId: node.id, waiting, overfull };
+}
+
+/** True if more than `count` machines would take the task. It spares large clusters the placer. */
+function fitsOnMore({ tx, view }: Rehearsal, task: Task, count: number): boolean {
+  const requirements = view.requirementsOf(task);
+  if (requirements === undefined || view.volumes.follows(task.serviceId)) return false;
+  const { startBytes } = view.memory.sizeOf(task);
+  const machines = new Set<string>();
+  for (const one of view.rankedNodes) {
+    if (one.isSick || view.memory.roomOn(one) < startBytes) continue;
+    const ours = view.tasksOn(task.serviceId, one.slot);
+    if (rejectionOf(requirements.class, one, ours, requirements.maxReplicas)) continue;
+    machines.add(tx.get("nodeMemory", one.node.id)?.machine ?? one.node.id);
+    if (machines.size > count) return true;
+  }
+  return false;
 }
 
 /** Returns the replacements of the node's tasks, in the order in which they would be created. */

@@ -1,7 +1,9 @@
 /** Where tasks go, and which of them wait, once their sizes are measured. */
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MEMORY } from "../../../manager/features/memory/feature.ts";
+import { shortagesIn } from "../../../manager/features/plan/shortage.ts";
 import { newRebalance, planRebalance } from "../../../manager/features/rebalance/rebalance-plan.ts";
+import { Placer } from "../../../manager/scheduler/placer.ts";
 import { app, MemoryCluster, MIB, on } from "./memory-cluster.ts";
 
 async function clusterOf(...sizes) {
@@ -49,6 +51,20 @@ test("names what a loss would not fit, with one number everywhere", async () => 
     MEMORY.metrics().families(tx, true, 0, cluster.views),
   );
   expect(missing.samples.map(({ value }) => value / MIB)).toEqual([640, 640, 640]);
+});
+
+test("rehearses only the losses whose tasks have few nodes with room", async () => {
+  const cluster = await clusterOf(1_000, 1_000, 1_000, 1_000, 1_000);
+  await cluster.add("web", 400, app(5));
+  await cluster.pass(40);
+  const place = vi.spyOn(Placer.prototype, "place");
+  onTestFinished(() => place.mockRestore());
+  const shortages = () => cluster.store.view((tx) => shortagesIn(tx, cluster.clock.now()));
+  expect(shortages()).toEqual([]);
+  expect(place).not.toHaveBeenCalled();
+  for (const id of "abcd") cluster.machines.get(id).otherMib = 300;
+  await cluster.pass(5);
+  expect(shortages().map(({ nodeId }) => nodeId)).toEqual(["e"]);
 });
 
 test("lets extra replicas wait after a loss, under any leader, until the node returns", async () => {
