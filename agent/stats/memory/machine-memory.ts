@@ -5,8 +5,6 @@ export interface MachineMemory {
   readonly totalBytes: number;
   /** Without free swap, which is no room. */
   readonly availableBytes: number;
-  /** The pages that are only in swap. */
-  readonly swappedBytes: number;
 }
 
 /**
@@ -22,6 +20,5 @@ export function parseMachineMemory(memInfo: string, arcStats = ""): MachineMemor
   return {
     totalBytes,
     availableBytes: Math.min(totalBytes, bytes("MemAvailable") + cacheBytes),
-    swappedBytes: Math.max(0, bytes("SwapTotal") - bytes("SwapFree") - bytes("SwapCached")),
   };
 }

@@ -35,7 +35,7 @@ export function followMemory(node: CapabilityNode): (samples: readonly UsageSamp
   };
   const measured = (sample: UsageSample): TaskSample => {
     const { taskId: id, ownMemoryBytes, memoryBytes, swapBytes = 0 } = sample;
-    return { id, bytes: (ownMemoryBytes ?? memoryBytes) + swapBytes, ageMs: ageOf(id) };
+    return { id, bytes: (ownMemoryBytes ?? memoryBytes) + swapBytes, swapBytes, ageMs: ageOf(id) };
   };
 
   let sampledMs: Instant = 0;

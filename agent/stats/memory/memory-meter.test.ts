@@ -10,11 +10,11 @@ const MEM_INFO =
   "MemTotal: 1048576 kB\nMemAvailable: 524288 kB\nSwapCached: 1024 kB\n" +
   "SwapTotal: 2097152 kB\nSwapFree: 2030592 kB\n";
 
-test("counts swapped pages as used, and free swap as no room", () => {
+test("counts only the tasks' swapped pages as used, and free swap as no room", () => {
   const meter = new MemoryMeter("0".repeat(16));
-  const samples = [{ id: "t", bytes: 320 * MIB, ageMs: 60_000 }];
+  const samples = [{ id: "t", bytes: 320 * MIB, swapBytes: 16 * MIB, ageMs: 60_000 }];
   const report = meter.update(parseMachineMemory(MEM_INFO), samples, 0).get(MACHINE_KEY);
-  expect(report).toMatchObject({ totalBytes: 1_024 * MIB, otherBytes: (512 + 64 - 320) * MIB });
+  expect(report).toMatchObject({ totalBytes: 1_024 * MIB, otherBytes: (512 + 16 - 320) * MIB });
   expect(["4096\n", "rss 1\ntotal_swap 8192\n", "rss 1\n"].map(parseSwapBytes)).toEqual([
     4096, 8192, 0,
   ]);
@@ -36,7 +36,7 @@ test.each([
   const meter = new MemoryMeter("0".repeat(16));
   const reports = Array.from({ length: 13 }, (_, at) => {
     const availableBytes = availableMib(5 * at) * MIB;
-    const memory = { totalBytes: 1_024 * MIB, availableBytes, swappedBytes: 0 };
+    const memory = { totalBytes: 1_024 * MIB, availableBytes };
     return meter.update(memory, [], 5_000 * at).get(MACHINE_KEY);
   });
   expect(reports.some((report) => "leftBytes" in report)).toBe(isShort);

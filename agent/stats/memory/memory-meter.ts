@@ -23,6 +23,8 @@ const WARNING_MS = 5 * 60_000;
 export interface TaskSample {
   readonly id: TaskId;
   readonly bytes: number;
+  /** The part of `bytes` that is in swap. */
+  readonly swapBytes?: number;
   readonly ageMs: number;
 }
 
@@ -93,12 +95,13 @@ export class MemoryMeter {
   }
 
   #machineReport(
-    { totalBytes, availableBytes, swappedBytes }: MachineMemory,
+    { totalBytes, availableBytes }: MachineMemory,
     samples: readonly TaskSample[],
     now: Instant,
   ): MachineReport {
-    const taskBytes = samples.reduce((sum, { bytes }) => sum + bytes, 0);
-    const otherBytes = Math.max(0, totalBytes - availableBytes + swappedBytes - taskBytes);
+    // What other programs have in swap takes no room: a desktop leaves gigabytes there for weeks.
+    const taskBytes = samples.reduce((sum, { bytes, swapBytes = 0 }) => sum + bytes - swapBytes, 0);
+    const otherBytes = Math.max(0, totalBytes - availableBytes - taskBytes);
     const past = this.#points.filter(({ atMs }) => atMs <= now);
     const first = past.findLastIndex(({ atMs }) => atMs <= now - TREND_MS);
     this.#points = [...past.slice(Math.max(0, first)), { atMs: now, availableBytes, otherBytes }];

@@ -10,7 +10,7 @@ export interface MachineReport {
   /** Equal for the nodes that share one kernel's memory. */
   readonly machine: string;
   readonly totalBytes: number;
-  /** What is in use, swapped pages included, beyond this node's tasks. */
+  /** What is in use, without swap, beyond this node's tasks. */
   readonly otherBytes: number;
   /** What is still available. Set only while the machine is about to run out. */
   readonly leftBytes?: number;

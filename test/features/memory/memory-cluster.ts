@@ -122,7 +122,7 @@ export class MemoryCluster extends ModelCluster {
     const [{ totalMib }, usedMib] = [this.machines.get(id), this.usedMib(id)];
     this.peaks.set(id, Math.max(usedMib / totalMib, this.peaks.get(id) ?? 0));
     const availableBytes = Math.round(Math.max(0, totalMib - usedMib) * MIB);
-    const memory = { totalBytes: totalMib * MIB, availableBytes, swappedBytes: 0 };
+    const memory = { totalBytes: totalMib * MIB, availableBytes };
     const rows = [...this.#meters.get(id).update(memory, this.samplesOn(id), this.clock.now())];
     const parsed = rows.flatMap(([key, row]) =>
       row ? [[key, MEMORY_TOPIC.parseReport(row, key)]] : [],
