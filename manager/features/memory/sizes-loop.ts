@@ -3,6 +3,7 @@
 import type {
   MemoryKill,
   NodeMemory,
+  Service,
   ServiceMemory,
   Task,
 } from "../../../shared/domain/objects.ts";
@@ -32,7 +33,8 @@ type Write = (tx: WriteTx) => void;
 export class SizesLoop {
   readonly #ports: ActingPorts;
   readonly #peaks = new Map<ServiceId, ServicePeaks>();
-  readonly #kills = new Map<ServiceId, MemoryKill>();
+  /** Undefined withdraws the stored one. */
+  readonly #kills = new Map<ServiceId, MemoryKill | undefined>();
   /** The nodes whose reports have changed since the last pass. */
   readonly #changed = new Set<NodeId>();
   #passedMs: Instant = Number.NEGATIVE_INFINITY;
@@ -65,6 +67,11 @@ export class SizesLoop {
   }
 
   #apply({ table, before, after }: Change): boolean {
+    if (table === "service" && before && after && limitOf(before) !== limitOf(after)) {
+      // The notice of a kill would go on to blame the new limit.
+      this.#kills.set(after.id, undefined);
+      return true;
+    }
     if (table !== "task" || !before || !after) return false;
     if (isTerminal(before.status.state) || !isTerminal(after.status.state)) return false;
     if (!this.#wasKilled(after)) return false;
@@ -77,7 +84,7 @@ export class SizesLoop {
     const reason = reasonOf(status);
     if (reason?.kind === "exit" && reason.cause === "out-of-memory") return true;
     const hasLostChild = this.#ports.views.read(OOM_KILLS)?.get(nodeId)?.has(id) === true;
-    return hasLostChild && status.state !== "shutdown";
+    return hasLostChild && status.state === "failed";
   }
 
   /** Returns undefined during a rest. */
@@ -105,7 +112,7 @@ export class SizesLoop {
 
   #serviceWrite(tx: ReadTx, id: ServiceId, reports: Reports, now: Instant): Write | undefined {
     const stored = tx.get("serviceMemory", id);
-    const kill = this.#kills.get(id) ?? stored?.kill;
+    const kill = this.#kills.has(id) ? this.#kills.get(id) : stored?.kill;
     this.#kills.delete(id);
     if (tx.get("service", id) === undefined) return undefined;
     const tasks = tx.by("task", "service", id).filter(({ status }) => !isTerminal(status.state));
@@ -151,6 +158,10 @@ export class SizesLoop {
       ),
     ];
   }
+}
+
+function limitOf({ spec }: Service): number {
+  return spec.TaskTemplate?.Resources?.Limits?.MemoryBytes ?? 0;
 }
 
 function nodeWrite(tx: ReadTx, record: Omit<NodeMemory, "meta">): Write | undefined {

@@ -301,6 +301,21 @@ test("names a leaking service before its node runs out, and remembers the kill",
   ]);
 });
 
+test("forgets a kill once the service has another limit", async () => {
+  const cluster = await clusterOf(1_000);
+  const limited = (mib) => app(1, { Resources: { Limits: { MemoryBytes: mib * MIB } } });
+  await cluster.add("web", 30, limited(32));
+  await cluster.pass(5);
+  const reason = { kind: "exit", code: 137, cause: "out-of-memory" };
+  await cluster.end(() => true, { err: "killed", reason });
+  await cluster.scale("web", 2);
+  await cluster.pass(10);
+  expect(cluster.findings()).toMatchObject([{ text: expect.stringContaining("limit of 32") }]);
+  await cluster.changeService("web", (spec) => ({ ...spec, ...limited(256) }));
+  await cluster.pass(5);
+  expect(cluster.findings()).toEqual([]);
+});
+
 test("advises a rebalance that spreads a service again after its node's return", async () => {
   const cluster = await clusterOf(1_000, 1_000);
   await cluster.add("web", 230, app(4));
