@@ -30,8 +30,8 @@ export interface Choosing {
  *
  * |   | the task                                | gets                                          |
  * |---|-----------------------------------------|-----------------------------------------------|
- * | A | is any                                  | the usual node of those with room for limits  |
- * | B | is any                                  | of the usual ones with room, the one with most |
+ * | A | is any                                  | the usual node with room, if limits fit there |
+ * | B | is any                                  | the roomiest of those that spread it as well  |
  * | C | is not measured                         | the usual node                                |
  * | D | is an only replica, or an update's      | the roomiest node                             |
  * | E | starts again after its slot's last task | that task's node                              |
@@ -67,18 +67,17 @@ export class MemoryChoice {
     const isPlain = credits.length === 0;
     if (isPlain && this.#isFull) return undefined;
     const hasRoom: NodeTest = (node) => memory.roomOn(node, credits) >= size.startBytes;
-    const hasSpare: NodeTest = (node) =>
-      hasRoom(node) &&
-      ((size.guessBytes === 0 && !memory.hasGuesses(node)) ||
-        memory.spareOn(node, credits) >= size.bytes + size.guessBytes);
-    const source = (isPlain && this.#shared) || candidates(hasSpare);
-    const node = source.next();
-    this.#shared = isPlain && node !== undefined ? source : undefined;
-    if (node !== undefined) return node;
-    const usual = candidates(hasRoom).next();
+    const source = (isPlain && this.#shared) || candidates(hasRoom);
+    const usual = source.next();
+    this.#shared = undefined;
     this.#isFull = usual === undefined;
     if (usual === undefined) return undefined;
-    // Limits often add up to more than any node has. They must not undo the spread then.
+    const isCertain = size.guessBytes === 0 && !memory.hasGuesses(usual);
+    if (isCertain || memory.spareOn(usual, credits) >= size.bytes + size.guessBytes) {
+      if (isPlain) this.#shared = source;
+      return usual;
+    }
+    // Limits are often far above the use. They must not undo the service's spread.
     const standing = this.#standingOf(usual);
     const isPeer: NodeTest = (one) => hasRoom(one) && this.#standingOf(one) === standing;
     return this.#most((one) => memory.spareOn(one, credits), isPeer);

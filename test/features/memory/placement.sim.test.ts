@@ -216,6 +216,16 @@ test("ranks by limits before any measurement, and holds nothing back for them", 
   expect(["one", "two", "many"].map((name) => cluster.nodesOf(name))).toEqual(["b", "a", "aabb"]);
 });
 
+test("spreads a new service's replicas whatever the limits of its neighbours", async () => {
+  const cluster = await clusterOf(4_096, 4_096);
+  const limited = (mib) => ({ Resources: { Limits: { MemoryBytes: mib * MIB } } });
+  await cluster.add("db", 100, app(1, limited(3_072)));
+  await cluster.pass(3);
+  await cluster.add("web", 50, app(2, limited(1_024)));
+  await cluster.pass(10);
+  expect(cluster.nodesOf("web")).toBe("ab");
+});
+
 test("counts other programs, a larger reservation, and no more than the limit", async () => {
   const cluster = await clusterOf(1_000);
   cluster.machines.get("a").otherMib = 400;
