@@ -20,7 +20,8 @@ import { pinnedImageOf } from "./ran-images.ts";
 
 /**
  * Only an image of the spec's name counts. The first of these decides: the service itself, another
- * writer of its volumes, a removed one, and another service with data in its stack.
+ * writer of its volumes, a removed one, another service with data in its stack, and the snapshots
+ * that its preview starts on.
  */
 export function imageOfData(tx: ReadTx, spec: ServiceSpec): ImageOfData | undefined {
   const { Name: name = "", Labels } = spec;
@@ -62,7 +63,8 @@ export function imageOfData(tx: ReadTx, spec: ServiceSpec): ImageOfData | undefi
     ofAny([...named, ...mountersOfNames(tx, names)]) ??
     (isWriter ? undefined : (homes.find(hasName) ?? ofRemoved(records))) ??
     ofAny(stack ? [...tx.all("service")].filter(isInStack) : []) ??
-    ofRemoved(ofStack());
+    ofRemoved(ofStack()) ??
+    (named.length === 0 ? imagesOfSnapshots(tx, spec).find(hasName) : undefined);
   if (pinned === undefined) return undefined;
   // Another spelling of the same image would replace the tasks, and so would a first digest.
   const staysBare = !imageOf(spec).includes("@") && imageOf(self?.spec ?? {}) === imageOf(spec);
@@ -71,7 +73,15 @@ export function imageOfData(tx: ReadTx, spec: ServiceSpec): ImageOfData | undefi
   return { image: same ? imageOf(same) : pinned, platforms, pinned };
 }
 
-function hasData(service: Service): boolean {
+/** A preview's volumes precede its services, and a new spec lacks those of the image's `VOLUME`. */
+function imagesOfSnapshots(tx: ReadTx, { Name = "", Labels }: ServiceSpec): readonly string[] {
+  const volumes = tx.get("ownedStack", Labels?.[STACK_LABEL] ?? "")?.preview?.volumes ?? [];
+  const unused = volumes.filter(({ name }) => mountersOfNames(tx, [name]).length === 0);
+  const own = unused.filter(({ name }) => name.startsWith(`${Name}_`));
+  return [...own, ...unused].flatMap((volume) => usedHomeOf(tx, volume)?.image ?? []);
+}
+
+export function hasData(service: Service): boolean {
   const writes = writtenBy(service).length > 0 || mountsOf(service.spec).some(isUnnamed);
   return writes && hasOwnData(service);
 }

@@ -79,9 +79,9 @@ export class PreviewCluster extends MoveCluster {
   }
 
   /** Stores what a good backup leaves. */
-  noteBackup(id, pausedMs = 1) {
+  noteBackup(id, pausedMs = 1, service = "staging_db") {
     return this.store.update((tx) => {
-      const [{ id: serviceId }] = tx.by("service", "name", "staging_db");
+      const [{ id: serviceId }] = tx.by("service", "name", service);
       tx.update("volumeHome", { ...tx.get("volumeHome", id), series: "series" });
       const times = { takenMs: this.clock.now(), endedMs: this.clock.now(), pausedMs };
       const last = {

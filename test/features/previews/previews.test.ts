@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { outdatedInPreview } from "../../../manager/features/stacks/variables/inherited.ts";
 import { reportVariables } from "../../../manager/features/stacks/variables/routes.ts";
 import { imageOfData } from "../../../manager/volumes/image-of-data.ts";
+import { usualNameOf } from "../../../manager/volumes/lasting-mounts.ts";
 import { SNAPSHOT_WRITES } from "../../lib/model-disk.ts";
 import {
   app,
@@ -24,6 +25,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.stop());
 
+const keptFor = (spec) => cluster.store.view((tx) => imageOfData(tx, spec))?.image;
 const contentOf = (volume) => cluster.disk(cluster.homes()[volume]).contentOf(volume);
 const enable = (change) => admin.act("enable-previews", "staging", change);
 const remove = async (stack = STACK) => {
@@ -165,8 +167,25 @@ describe("a preview's data", () => {
     await cluster.run(20);
     await admin.open();
     await cluster.run(5);
-    const [, db] = shopIn(STACK).Services;
-    expect(cluster.store.view((tx) => imageOfData(tx, db)).image).toBe(Image);
+    const images = [...shopIn(STACK).Services, app(STACK, "other", { container: { Image: "b" } })];
+    expect(images.map(keptFor)).toEqual([Image, Image, undefined]);
+  });
+
+  test("in an image's VOLUME keep that image too", async () => {
+    const Image = `wiki:1@sha256:${"2".repeat(64)}`;
+    const Labels = cluster.named("service", "staging_db").spec.Labels;
+    const Services = [app("staging", "wiki", { Labels, container: { Image } })];
+    const SeenVolumes = { staging_wiki: { Paths: ["/pages"] } };
+    await admin.act("deploy-stack", "staging", {
+      Spec: { Services },
+      AnonymousVolumes: "keep",
+      SeenVolumes,
+    });
+    await cluster.run(20);
+    await cluster.noteBackup(usualNameOf(Services[0], "/pages"), 1, "staging_wiki");
+    await admin.open();
+    await cluster.run(5);
+    expect(keptFor(app(STACK, "wiki", { container: { Image: "wiki:1" } }))).toBe(Image);
   });
 
   test.each(["hangs", "fails", "is cancelled"])(
