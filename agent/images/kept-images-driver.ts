@@ -23,7 +23,7 @@ export interface KeptImagesOptions {
   readonly images: Pick<Images, "report">;
   readonly nodes: Pick<Nodes, "api">;
   readonly volumes: Pick<ServiceVolumes, "look">;
-  readonly names: Pick<TeamImages, "settle" | "credentialsFor" | "hasTold">;
+  readonly names: Pick<TeamImages, "settle" | "credentialsFor" | "hasTold" | "serviceOf">;
   readonly signal: AbortSignal;
 }
 
@@ -84,14 +84,15 @@ async function settleTo(
   return { document, ...(await names.settle({ ...write, document, query })) };
 }
 
-/** Takes this node's image of the name, or else the newest if a node has that already. */
+/** A new name gets this node's image, or else the newest if a node has that already. */
 async function withoutPull(
   options: KeptImagesOptions,
   write: ServiceWrite,
   newest: SettledWrite,
 ): Promise<SettledWrite> {
-  const { images, volumes, signal } = options;
+  const { images, volumes, names, signal } = options;
   const image = imageOf(specIn(write.document) ?? {});
+  if ((await names.serviceOf(write))?.image === image) return newest;
   const spec = specIn(newest.document ?? write.document) ?? {};
   const name = nameOfImage(image);
   const own = isResolvable(image) ? await images.report(name, signal) : undefined;

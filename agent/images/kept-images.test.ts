@@ -16,6 +16,7 @@ async function settle(name, how = {}) {
     volumes: { look: async () => elsewhere && [] },
     names: {
       hasTold: () => told === true,
+      serviceOf: async () => rest.runs && { image: rest.runs },
       credentialsFor: async () => login,
       settle: async ({ document }) =>
         imageOfSpec(document).image.includes("@")
@@ -58,6 +59,7 @@ test.each([
   ["mongo:8", { pull: "never" }, "old"],
   ["mongo:8", { pull: "never", hasData: false, here: "local" }, "local"],
   ["mongo:8", { pull: "never", hasData: false, elsewhere: true }, "new"],
+  ["mongo:8", { pull: "never", hasData: false, image: "mongo:8@ran", runs: "mongo:8@ran" }, "ran"],
 ])("a stack's deploy gives %s with %j the image %s", async (name, how, digest) => {
   expect(await settle(name, { pull: "unasked", ...how })).toMatchObject({ digest });
 });

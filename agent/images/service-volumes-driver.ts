@@ -7,7 +7,7 @@ import {
   callerHeaders,
 } from "../../shared/domain/api/api-caller.ts";
 import type { ApiTask } from "../../shared/domain/api/api-types.ts";
-import type { SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
+import type { PullWish, SeenContainer, SeenVolumes } from "../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { nameOfImage } from "../../shared/domain/images/image-name.ts";
 import type { ImageProgress } from "../../shared/domain/images/image-progress.ts";
@@ -40,6 +40,8 @@ export interface Survey {
   readonly credentials: () => Promise<string>;
   /** `SKEPD` for an admin. */
   readonly caller: ApiCaller;
+  /** With `never`, only the nodes that have the image can describe it. */
+  readonly pull?: PullWish | undefined;
 }
 
 type Paths = readonly string[];
@@ -84,10 +86,11 @@ export class ServiceVolumes {
     const task = await this.#taskOf(survey);
     const seen = task && (await this.inspect(task.ID, signal));
     const bounded = (): AbortSignal => withTimeout(signal, INSPECT_TIMEOUT_MS);
+    const mayPull = survey.root === "" && survey.pull !== "never";
     const Paths =
       (await this.#read(undefined, image, bounded())) ??
       (task?.Spec?.ContainerSpec?.Image === image ? seen?.paths : undefined) ??
-      (survey.root === "" ? await this.#pull(survey, task, signal) : undefined) ??
+      (mayPull ? await this.#pull(survey, task, signal) : undefined) ??
       (await this.#onOthers(survey.spec, bounded()));
     signal.throwIfAborted();
     return { ...(Paths && { Paths }), ...(seen && { Container: seen.container }) };

@@ -40,11 +40,12 @@ function clusterWith({ has = [], isInRegistry = true, runs = "", Mounts = [] }) 
     clock: { now: () => 0 },
     logger: silentLogger,
   });
-  const survey = (spec = specOf(), root = "") =>
+  const survey = (spec = specOf(), root = "", pull = "unasked") =>
     volumes.survey(
       {
         spec,
         root,
+        pull,
         caller: SKEPD,
         serviceId: runs ? "s1" : undefined,
         credentials: async () => "login",
@@ -70,6 +71,11 @@ test("a plan and a look pull nothing, and ask no node that the constraints exclu
   const { volumes, survey, pulls } = clusterWith({ has: ["b"] });
   expect(await survey(specOf("node.id==a"), "/skep/v1/plans/p/docker")).toEqual({});
   expect([await volumes.look(specOf(), signal), pulls]).toEqual([["/of-b"], []]);
+});
+
+test("the policy never has the image read where it is, and pulled nowhere", async () => {
+  const { survey, pulls } = clusterWith({ has: ["b"] });
+  expect([await survey(specOf(), "", "never"), pulls]).toEqual([{ Paths: ["/of-b"] }, []]);
 });
 
 test("only anonymous volumes at plain paths are taken from a node's answer", async () => {

@@ -239,7 +239,8 @@ async function settle(
     return { ...settled, seen: { ...(Paths && { Paths }) } };
   }
   const credentials = (): Promise<string> => names.credentialsFor(write, imageOf(spec));
-  const seen = await volumes.survey({ spec, serviceId, root, credentials, caller }, signal);
+  const survey = { spec, serviceId, root, credentials, caller, pull: write.pull };
+  const seen = await volumes.survey(survey, signal);
   if (seen.Paths !== undefined) return { ...settled, seen };
   const unread =
     root === ""

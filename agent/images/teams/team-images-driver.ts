@@ -87,6 +87,10 @@ export class TeamImages {
     return this.#options.others.credentialsFor(write, image);
   }
 
+  serviceOf(write: ServiceWrite): Promise<StoredService | undefined> {
+    return this.#options.others.serviceOf(write);
+  }
+
   /** Answers `GET /distribution/NAME/json`. @param caller `SKEPD` for an admin */
   async answer(
     image: string,

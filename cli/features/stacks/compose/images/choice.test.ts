@@ -11,7 +11,8 @@ test.each([
   ["E", {}, "name", "unasked"],
   ["E", { policy: "missing", resolve: "always" }, "name", "unasked"],
   ["E", { stored: "other", resolve: "changed" }, "name", "missing"],
-  ["F", { policy: "never" }, "stored", "missing"],
+  ["F", { policy: "missing" }, "stored", "missing"],
+  ["F", { policy: "never" }, "stored", "never"],
   ["G", { stored: "other", policy: "never" }, "name", "never"],
 ])("%s: %j", (_, facts, image, wish) => {
   const usual = { build: "none", stored: "same name", policy: "none" };

@@ -29,6 +29,7 @@ export interface ImageFacts {
  * | F | the same name                                | the stored image | `missing`   |
  * | G | a new service or a new name                  | the name         | its policy  |
  *
+ * With the stored image, the policy `never` stays the wish, so that skepd pulls nothing.
  * In row C, the policy `always` wishes the newest, for a spec without a digest.
  * For a new name in row E, `--resolve-image changed` or `never` counts as the policy `missing`.
  */
@@ -36,7 +37,7 @@ export function chooseImage({ build, stored, policy, resolve }: ImageFacts): {
   readonly image: "build" | "stored" | "name";
   readonly wish: PullWish;
 } {
-  const asItIs = { image: "stored", wish: "missing" } as const;
+  const asItIs = { image: "stored", wish: policy === "never" ? policy : "missing" } as const;
   const keepsDigest = resolve === "changed" || resolve === "never";
   if (build === "shared") return { image: "build", wish: "newest" };
   if (stored === "promoted" && policy !== "always") return asItIs;
