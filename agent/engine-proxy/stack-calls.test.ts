@@ -80,6 +80,13 @@ test.each([
   expect(sent).toMatchObject([{ Outdated: ["old", "new"] }]);
 });
 
+test("a leader is asked to guard no service whose digest skepd has settled", async () => {
+  const pinned = { Name: "new", TaskTemplate: { ContainerSpec: { Image: "app:1@sha256:1" } } };
+  const Spec = { Services: [service("old"), pinned] };
+  const { sent } = await deploy("", { Spec, GuardedTags: ["old", "new"] });
+  expect(sent).toMatchObject([{ GuardedTags: ["old"] }]);
+});
+
 test("a check looks for no image", async () => {
   const { writes, sent } = await deploy("", { ...DEPLOY, Check: true });
   expect([writes, sent]).toEqual([[], [{ ...DEPLOY, Check: true }]]);

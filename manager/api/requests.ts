@@ -24,6 +24,8 @@ export interface Sender {
   /** The parameters of `Consent`, or empty. */
   readonly guard?: string;
   readonly accept?: string;
+  /** For 0.7.0: the leader adds it to a write that a manager of that release has forwarded. */
+  readonly isOfPreviousRelease?: boolean;
 }
 
 /** The leader takes no write without its caller, as `formatApiCaller` writes it. */

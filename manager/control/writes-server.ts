@@ -48,6 +48,7 @@ import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts"
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
 import { inquiring } from "./inquiring-views.ts";
+import { withMovedTag } from "./moved-tag-previous-release.ts";
 import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork, removeNetwork } from "./network-writes.ts";
 import {
@@ -333,7 +334,8 @@ export class LeaderWrites {
     overtakes?: boolean,
   ): Promise<R> {
     const { store, features, rng, views: all = NO_VIEWS, onFindings } = this.#ports;
-    const [caller, yes] = [parseApiCaller(sender.caller), parseYes(sender, this.#table.rules)];
+    const table = sender.isOfPreviousRelease ? withMovedTag(this.#table) : this.#table;
+    const [caller, yes] = [parseApiCaller(sender.caller), parseYes(sender, table.rules)];
     let review: Review | undefined;
     return withAnswers(signal, async (inquiry, requireAnswers) => {
       const [now, views] = [this.#ports.now(), inquiring(all, inquiry)];
@@ -345,7 +347,7 @@ export class LeaderWrites {
         newId: () => newId<string>(rng),
       };
       const judged = (tx: WriteTx): R => {
-        review = new Review(this.#table, yes, { now, views });
+        review = new Review(table, yes, { now, views });
         const result = review.pass(tx, write(tx, { now, features, views, review }));
         requireAnswers(tx.changes().length > 0);
         return result;

@@ -129,7 +129,11 @@ function withSettled(deploy: Deploy, settled: readonly Settled[]): object {
   const SeenVolumes = Object.fromEntries(settled.map(({ name, seen }) => [name, seen]));
   const Outdated = settled.flatMap(({ name, isOutdated }) => (isOutdated ? name : []));
   const outdated = Outdated.length > 0 && { Outdated };
-  return { ...deploy, Spec, ...outdated, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
+  // For 0.7.0: its leader would refuse a new digest that skepd has let pass, such as a build's.
+  const pinned = settled.flatMap(({ name, spec }) => (imageOf(spec).includes("@") ? name : []));
+  const GuardedTags = deploy.GuardedTags?.filter((name) => !pinned.includes(name));
+  const seen = deploy.AnonymousVolumes && { SeenVolumes };
+  return { ...deploy, Spec, GuardedTags, ...outdated, ...seen };
 }
 
 /** Maps the names of the swarm's services or networks to their ids. */

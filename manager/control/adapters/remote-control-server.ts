@@ -38,12 +38,12 @@ export function serveControl(
       const signal = withTimeout(context.signal, REQUEST_TIMEOUT_MS);
       // A field that has its default is only on the message's prototype, and a copy would lose it.
       const whole: DecodedRequest<Request> = { ...Object.getPrototypeOf(request), ...request };
+      const { takesRefusal }: { readonly takesRefusal?: boolean } = request;
       try {
-        return await answer(whole, signal, context);
+        return await answer({ ...whole, isOfPreviousRelease: !takesRefusal }, signal, context);
       } catch (error) {
         if (!(error instanceof ClusterError && error.reason?.findings)) throw error;
         const { code, message, reason } = error;
-        const { takesRefusal }: { readonly takesRefusal?: boolean } = request;
         // For 0.7.0: it reads no findings, and they would crowd its reason out of the trailers.
         if (!takesRefusal)
           throw new ClusterError(code, message, { reason: { ...reason, findings: [] } });

@@ -20,6 +20,7 @@ import { CHECKED_VARIABLES } from "../../control/emptied-credentials.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
 import { warnOfLostCount, withFileCount, withKeptCount } from "../../control/kept-count.ts";
+import { GUARDED_TAGS } from "../../control/moved-tag-previous-release.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { noteComparisons } from "../../image-volumes/hidden-files.ts";
@@ -86,6 +87,7 @@ export function deployStack(
 function apply(write: StackWrite, deploy: Deploy): StackResult {
   const { tx, stack, outcome, review } = write;
   review.intent = "deploy";
+  review.note(GUARDED_TAGS, deploy.guardedTags);
   if (deploy.checksVariables) review.note(CHECKED_VARIABLES, true);
   const history = historyOfStack(tx, stack, failingIn(write));
   const variables = deployVariables(write, history, deploy);
