@@ -12,7 +12,7 @@ x-manager: &manager
 services:
   # Each one scrapes all nodes, keeps its own history, and sends its alerts to every Alertmanager.
   prometheus:
-    image: prom/prometheus:v3.13.7 # a release with long-term support
+    image: prom/prometheus:v3.13.5 # a release with long-term support
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -59,7 +59,7 @@ services:
       labels: { prometheus.scrape: "true", prometheus.port: "9093", skep.backup: none }
 
   grafana:
-    image: grafana/grafana:13.4.1
+    image: grafana/grafana:13.3.2
     environment: { GF_SERVER_HTTP_ADDR: 127.0.0.1 }
     network_mode: host
     configs:
