@@ -4,7 +4,7 @@ import { changeOf, type EventAttributes } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { SCALE_LABELS } from "./labels.ts";
 import { ScaleMetrics } from "./metrics.ts";
-import { checkKeys } from "./queue-hint.ts";
+import { checkImpliedServer, checkKeys } from "./queue-hint.ts";
 import { checkSecret, checkServers } from "./reporter.ts";
 import { DESCRIBE_ACTIONS, explainScale, SCALE_ROUTES } from "./routes.ts";
 import { ScaleLoop } from "./scale-loop.ts";
@@ -16,6 +16,7 @@ export const AUTOSCALE: ManagerFeature = {
   check: (tx, spec, stored) => [
     ...checkRange(spec, stored),
     ...checkKeys(spec, stored?.spec),
+    ...checkImpliedServer(spec, stored?.spec),
     ...checkServers(tx, spec, stored?.spec),
   ],
   checkSecret,

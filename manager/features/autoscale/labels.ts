@@ -13,10 +13,12 @@ import { PROMQL_SECRET, REDIS_SECRET } from "../../../shared/features/autoscale/
 import { type ServerUrl, serverUrls } from "../../../shared/features/autoscale/server-url.ts";
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import type { Unclear } from "../../../shared/util/typed-text.ts";
+import { REDIS_SCHEME, REDIS_URLS, serverInVariables } from "./queue-server.ts";
 import { CPU_TARGETS, MEMORY_TARGETS, type UsageTarget, whyNoTarget } from "./usage-target.ts";
 
 const MAX_TEXT_CHARACTERS = 4_000;
 const MAX_QUEUES = 50;
+export const DEFAULT_JOBS_PER_TASK = 5;
 
 /** Returns a `misplaced` that asks for the range, and for these labels with an example of each. */
 function needs(others: Readonly<Record<string, string>> = {}) {
@@ -64,19 +66,21 @@ export const REQUESTS_LABEL: Label<number> = {
 };
 
 const needsKey = needs({ "skep.scale.redis": "jobs" });
-const needsServer = needs({
-  "skep.scale.redis.url": "redis://queue:6379",
-  "skep.scale.redis.target": "50",
-});
+const URL_EXAMPLE = { "skep.scale.redis.url": "redis://queue:6379" };
+
+function needsQueueServer(spec: ServiceSpec): string | undefined {
+  const lack = needs(URL_EXAMPLE)(spec);
+  if (lack === undefined || needs()(spec) !== undefined) return lack;
+  const server = serverInVariables(spec);
+  return "problem" in server ? `${server.problem}: ${lack}` : undefined;
+}
 
 function needsRedis(spec: ServiceSpec): string | undefined {
   return lacks(spec, QUEUE_LABEL.name) === undefined ? needs()(spec) : needsKey(spec);
 }
 
 function withoutAddress(text: string): string | Unclear {
-  return /^rediss?:\/\//i.test(text)
-    ? { problem: "the address goes in skep.scale.redis.url" }
-    : text;
+  return REDIS_SCHEME.test(text) ? { problem: "the address goes in skep.scale.redis.url" } : text;
 }
 
 export const QUEUE_LABEL: Label<readonly Queue[]> = {
@@ -92,7 +96,7 @@ export const QUEUE_LABEL: Label<readonly Queue[]> = {
     withoutAddress(
       text.replace(/(?<=^|,)\s*\w+\s*:\s*/g, (start) => start.replace(/\s/g, "").toLowerCase()),
     ),
-  misplaced: needsServer,
+  misplaced: needsQueueServer,
   about:
     "The replicas follow the jobs of these [queues](../guides/autoscaling.md#job-queues) of BullMQ, Sidekiq, Celery or RQ.",
 };
@@ -125,7 +129,7 @@ export const REDIS_LABEL: Label<string> = {
     text !== "" && keysIn(text).length === 0
       ? { problem: "expected a key, like jobs" }
       : withoutAddress(text),
-  misplaced: needsServer,
+  misplaced: needs({ ...URL_EXAMPLE, "skep.scale.redis.target": "50" }),
   about:
     "The replicas follow the backlog of these [lists, sorted sets or streams](../guides/autoscaling.md#redis).",
 };
@@ -133,15 +137,10 @@ export const REDIS_LABEL: Label<string> = {
 export const REDIS_URL_LABEL: Label<ServerUrl> = {
   name: "skep.scale.redis.url",
   otherWords: ["scalequeueurl"],
-  ...serverUrls({
-    plain: "redis",
-    ports: [6379, 6379],
-    path: /^(\/\d{1,5})?$/,
-    example: "redis://queue:6379/0",
-    secretLabel: REDIS_SECRET.name,
-  }),
+  ...REDIS_URLS,
   misplaced: needsRedis,
-  about: "This Redis server has the queues or the keys. Its host may be a service.",
+  about:
+    "This Redis server has the queues or the keys. Its host may be a service. For queues, the default is the address in the service's variables.",
 };
 
 export const REDIS_TARGET_LABEL: Label<number> = {
@@ -149,7 +148,7 @@ export const REDIS_TARGET_LABEL: Label<number> = {
   otherWords: ["scalequeuetarget"],
   ...PER_TASK,
   misplaced: needsRedis,
-  about: "Each task should have this many entries of the backlog.",
+  about: `Each task should have this many entries of the backlog. For queues, the default is ${DEFAULT_JOBS_PER_TASK}.`,
 };
 
 export const REDIS_GROUP_LABEL: Label<string> = {

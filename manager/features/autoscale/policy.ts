@@ -8,6 +8,7 @@ import type { Question } from "../../../shared/features/autoscale/signals-topic.
 import { HTTP_LABEL } from "../../../shared/features/sites/labels.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import * as labels from "./labels.ts";
+import { type QueueServer, serverInVariables } from "./queue-server.ts";
 import { amountOf, type Resource } from "./usage-target.ts";
 
 const DEFAULT_WINDOW_MS = 300_000;
@@ -32,7 +33,7 @@ export interface UsageSignal {
 }
 
 export interface Query {
-  /** It lacks the password. */
+  /** It has the password of a variable, but not that of a secret. */
   readonly question: Question;
   readonly target: number;
   readonly secret: string | undefined;
@@ -63,6 +64,14 @@ function readPolicy(spec: ServiceSpec, range: Range): Policy {
   };
 }
 
+/** Returns the server that a service with queues has in its variables, unless a label names one. */
+export function impliedServerOf(spec: ServiceSpec): QueueServer | undefined {
+  const isNamed = spec.Labels?.[labels.REDIS_URL_LABEL.name] !== undefined;
+  if (isNamed || labelOf(spec, labels.QUEUE_LABEL) === undefined) return undefined;
+  const server = serverInVariables(spec);
+  return "problem" in server ? undefined : server;
+}
+
 function redisQuery(spec: ServiceSpec): Query | undefined {
   const key = labelOf(spec, labels.REDIS_LABEL);
   const prefix = labelOf(spec, labels.QUEUE_PREFIX_LABEL);
@@ -70,13 +79,15 @@ function redisQuery(spec: ServiceSpec): Query | undefined {
     ...queue,
     ...(prefix !== undefined && { prefix }),
   }));
-  const url = labelOf(spec, labels.REDIS_URL_LABEL);
-  const target = labelOf(spec, labels.REDIS_TARGET_LABEL);
+  const { url = labelOf(spec, labels.REDIS_URL_LABEL), password } = impliedServerOf(spec) ?? {};
+  const target =
+    labelOf(spec, labels.REDIS_TARGET_LABEL) ?? (queues && labels.DEFAULT_JOBS_PER_TASK);
   const group = labelOf(spec, labels.REDIS_GROUP_LABEL);
   if ((key ?? queues) === undefined || url === undefined || target === undefined) return undefined;
   const question = {
     signal: "redis",
     url,
+    ...(password && { password }),
     ...(key !== undefined && { key }),
     ...(group !== undefined && { group }),
     ...(queues && { queues }),

@@ -200,6 +200,48 @@ test("queues need no key, and share their prefix", async () => {
   ]);
 });
 
+describe("queues without a server's label", () => {
+  const worker = (Env: string[], labels = {}) =>
+    web(
+      { "skep.scale": "0..10", "skep.scale.queue": "bullmq:mail", ...labels },
+      { TaskTemplate: { ContainerSpec: { Env } } },
+    );
+
+  test.each([
+    [["URL=redis://queue"], { url: { host: "queue", port: 6379, path: "/0", user: "" } }],
+    [["A=redis://queue", "B=redis://:pw@queue:6379/0", "C=http://x"], { password: "pw" }],
+    [["URL=redis://:a%2Fb@c=%@queue/2"], { url: { path: "/2" }, password: "a/b@c=%" }],
+    [["URL=rediss://ann:pw@r.test:6380"], { url: { isTls: true, user: "ann", port: 6380 } }],
+  ])("follow the address in %j, and say so once", async (env, question) => {
+    const { deploy, update, stored } = await cluster();
+    const { Warnings } = await deploy(worker(env));
+    expect(Warnings).toMatchObject([{ Message: expect.stringContaining("Redis of the variable") }]);
+    expect(policyOf(stored().spec)?.queries).toMatchObject([{ question, target: 5 }]);
+    expect(await update(worker([...env, "V=2"]))).toEqual([]);
+  });
+
+  test.each([
+    [["A=redis://:sesame@queue/0", "B=redis://:sesame@queue/1"], '"A" and "B" have different'],
+    [["A=redis://:sesame@localhost"], 'the address in the variable "A"'],
+    [["A=redis://:sesame@queue?db=2"], 'the address in the variable "A"'],
+    [["A=redis://queue", "B=redis://:sesame/@queue"], 'the address in the variable "B"'],
+    [["REDIS_HOST=queue"], "no variable of the service"],
+  ])("refuse an update to %j, without showing a password", async (env, why) => {
+    const { create, update } = await cluster();
+    await create(worker(["A=redis://queue"]));
+    const { message } = await update(worker(env)).catch((error) => error);
+    expect(message).toContain(why);
+    expect(message).toContain("expected the label skep.scale.redis.url too");
+    expect(message).not.toContain("sesame");
+  });
+
+  test("send a variable's password to no server that a label names", () => {
+    const spec = worker(["A=redis://:sesame@cache"], { "skep.scale.redis.url": "redis://queue" });
+    const [{ question }] = policyOf(spec).queries;
+    expect([question.url.host, question.password]).toEqual(["queue", undefined]);
+  });
+});
+
 test.each([
   ["bull:mail:prioritized", "skep.scale.queue=bullmq:mail"],
   ["jobs,{shop}:mail:wait", "skep.scale.queue=bullmq:mail and skep.scale.queue.prefix={shop}"],

@@ -31,6 +31,7 @@ import {
   REDIS_SECRET_LABEL,
   REDIS_URL_LABEL,
 } from "../../autoscale/labels.ts";
+import { impliedServerOf } from "../../autoscale/policy.ts";
 import { ifForeign, isOwnService, secretOfLabel } from "./names.ts";
 import { ADMIN, allow, type Finding, FREE, Rule, type Scene } from "./rules.ts";
 
@@ -81,9 +82,9 @@ function backupSecret(role: SecretRole): LabelRule {
  * The leader or a node asks this server. Every service that the name may mean counts, because the
  * team can remove its own. A process is asked on its node's own address.
  */
-function signal(label: Label<ServerUrl>): LabelRule {
+function signal(urlOf: (spec: ServiceSpec) => ServerUrl | undefined): LabelRule {
   return new Rule("--signal", (spec, { tx, isOwn }) => {
-    const host = labelOf(spec, label)?.host.toLowerCase();
+    const host = urlOf(spec)?.host.toLowerCase();
     if (host === undefined) return [];
     const name = host.replace(/^tasks\./, "");
     const servers = fullNamesOf(spec, name).flatMap((one) => tx.by("service", "name", one));
@@ -180,14 +181,14 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   scalePromql: FREE,
   scalePromqlSecret: namesSecret(PROMQL_SECRET_LABEL, "secret"),
   scalePromqlTarget: FREE,
-  scalePromqlUrl: signal(PROMQL_URL_LABEL),
-  scaleQueue: FREE,
+  scalePromqlUrl: signal((spec) => labelOf(spec, PROMQL_URL_LABEL)),
+  scaleQueue: signal((spec) => impliedServerOf(spec)?.url),
   scaleQueuePrefix: FREE,
   scaleRedis: FREE,
   scaleRedisGroup: FREE,
   scaleRedisSecret: namesSecret(REDIS_SECRET_LABEL, "secret"),
   scaleRedisTarget: FREE,
-  scaleRedisUrl: signal(REDIS_URL_LABEL),
+  scaleRedisUrl: signal((spec) => labelOf(spec, REDIS_URL_LABEL)),
   scaleRequests: FREE,
   scaleWarmup: FREE,
   scaleWindow: FREE,

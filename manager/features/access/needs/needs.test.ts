@@ -103,6 +103,7 @@ const GUARDED_LABELS = {
   "skep.privileged": ["on", "allow=privileged"],
   "skep.scale.promql.secret": ["billing_key", SECRET],
   "skep.scale.promql.url": ["http://prometheus.example.com", "signal=prometheus.example.com"],
+  "skep.scale.queue": ["bullmq:mail", "signal=tasks.billing_db"],
   "skep.scale.redis.secret": ["billing_key", SECRET],
   "skep.scale.redis.url": ["redis://tasks.billing_db", "signal=tasks.billing_db"],
 };
@@ -232,7 +233,11 @@ test("every label is free, or needs the listed grant", async () => {
       name.startsWith(first) ? [labels] : [],
     );
     const denials = await denialsOf(
-      app("web", {}, { Labels: Object.assign({}, ...beside, { [name]: value }) }),
+      app(
+        "web",
+        { Env: ["REDIS_URL=redis://:sesame@tasks.billing_db"] },
+        { Labels: Object.assign({}, ...beside, { [name]: value }) },
+      ),
     );
     expect(RULES_BY_LABEL.get(name).needs !== "", name).toBe(grant !== undefined);
     if (grant === undefined) expect(denials, name).toEqual([]);
