@@ -62,7 +62,7 @@ function addScaled(tx: WriteTx): ScaledService {
   const Labels = {
     "skep.scale": "1..3",
     "skep.scale.promql": "sum(up)",
-    "skep.scale.promql.url": "http://prometheus:9090",
+    "skep.scale.promql.url": "http://shop:9090",
     "skep.scale.promql.target": "2",
   };
   const app = service("app", { Labels });

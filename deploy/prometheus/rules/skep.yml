@@ -97,10 +97,14 @@ groups:
           summary: "The load of {{ $labels.service }} asks for {{ $value }} replicas, more than its maximum."
           description: Raise the range in skep.scale, or find the load's cause. `skep why` shows the signals.
 
+      # A problem of the service, of the signal's server or of an edge explains a signal that fails.
       - alert: SkepScaleSignalDown
         expr: >-
           max by (service, signal) (skep_scale_signal_up) == 0
-          unless on (service) skep:preview_service
+          unless on (service) (skep:preview_service or skep:problem_services)
+          unless on (service, signal) (skep_scale_signal_server
+            and on (server) label_replace(skep:problem_services, "server", "$1", "service", "(.*)"))
+          unless on (signal) label_replace(skep:problem_words{kind="edge"}, "signal", "requests", "", "")
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -275,9 +279,13 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires within a day."
           description: Renewal is overdue because the node could not reach the managers.
 
+      # The scheduler may fill a node up to a margin of 5%, or at most 512 MiB. Below three quarters
+      # of that the leader lists a problem, so this fires only for a node that it does not hear.
       - alert: SkepNodeMemoryLow
         expr: >-
-          max by (node) (skep_node_memory_bytes / skep_node_memory_total_bytes) > 0.95
+          max by (node) (skep_node_memory_bytes / skep_node_memory_total_bytes
+            and skep_node_memory_total_bytes - skep_node_memory_bytes
+              < 0.75 * clamp_max(skep_node_memory_total_bytes / 20, 512 * 2 ^ 20))
           unless on (node) skep:problem_nodes{kind="memory"}
         for: 5m
         labels: { severity: warning }

@@ -7,6 +7,8 @@ import { counter, gauge, type MetricFamily } from "../../../shared/util/metrics.
 import type { FeatureMetrics } from "../../api/feature.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import { policyOf } from "./policy.ts";
+import { serverOf } from "./reporter.ts";
 import type { Reading } from "./rule.ts";
 import { SCALED_SERVICES } from "./scaled-service.ts";
 
@@ -71,6 +73,13 @@ export class ScaleMetrics implements FeatureMetrics {
         ofSignals(({ problem }) => Number(problem === undefined)),
       ),
       gauge(
+        "skep_scale_signal_server",
+        "1 for the service that a signal asks.",
+        services.flatMap(({ id, labels }) =>
+          serversOf(tx, id).flatMap((server) => sampleOf({ ...labels, ...server }, 1)),
+        ),
+      ),
+      gauge(
         "skep_scale_signal_load",
         "The load of all tasks together.",
         ofSignals(({ total }) => total),
@@ -83,6 +92,15 @@ export class ScaleMetrics implements FeatureMetrics {
       counter("skep_scale_steps_total", "Changes of the count, while this manager led.", steps),
     ];
   }
+}
+
+function serversOf(tx: ReadTx, id: ServiceId): readonly Record<"signal" | "server", string>[] {
+  const service = tx.get("service", id);
+  if (service === undefined) return [];
+  return (policyOf(service.spec)?.queries ?? []).flatMap(({ question: { signal, url } }) => {
+    const server = serverOf(tx, service, url.host)?.spec.Name;
+    return server === undefined ? [] : { signal, server };
+  });
 }
 
 function sampleOf(labels: Readonly<Record<string, string>>, value: number | undefined) {

@@ -59,7 +59,11 @@ export function signalOf(host: string): string {
 }
 
 /** Another stack's service may have got the name since a login has set the signal up. */
-function serverOf(tx: ReadTx, { spec, owner, confined }: Asker, host: string): Service | undefined {
+export function serverOf(
+  tx: ReadTx,
+  { spec, owner, confined }: Asker,
+  host: string,
+): Service | undefined {
   const names = fullNamesOf(spec, host.replace(/^tasks\.(?=[^.]+$)/, ""));
   const servers = names.flatMap((name) => tx.by("service", "name", name));
   return servers.find((one) => one.owner === owner || !confined?.includes(signalOf(host)));

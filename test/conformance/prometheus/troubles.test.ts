@@ -70,6 +70,16 @@ const LOW_MEMORY = {
   [`skep_node_memory_bytes{${B}}`]: gauge(50, 97),
   [`skep_node_memory_total_bytes{${B}}`]: gauge(100, 100),
 };
+/** The scheduler may leave it half a GiB. Only after ten minutes does a leak take that too. */
+const LARGE_NODE = {
+  [`skep_node_memory_bytes{${B}}`]: (seconds) =>
+    (gauge(32, 63)(seconds) + gauge(0, 0.9, 600)(seconds)) * 2 ** 30,
+  [`skep_node_memory_total_bytes{${B}}`]: () => 64 * 2 ** 30,
+};
+const noSignal = (signal: string): Series => ({
+  [`skep_scale_signal_up{${WEB},signal="${signal}"}`]: gauge(1, 0),
+  [`skep_scale_signal_server{${WEB},signal="redis",server="queue"}`]: gauge(1, 1),
+});
 const ERRORS = {
   [`skep_http_requests_total{${WEB},code="2xx"}`]: counter(1, 0),
   [`skep_http_requests_total{${WEB},code="5xx"}`]: counter(0, 1),
@@ -128,6 +138,11 @@ const TROUBLES: readonly [trouble: string, alert: string, series: Series, linger
   ["a certificate ends unknown to the leader", "SkepCertificateEnds", OLD_CERTIFICATE],
   ["a node's memory runs out", "SkepProblem", { ...LOW_MEMORY, ...problem("memory", NODE_B) }],
   ["a node's memory runs out unknown to the leader", "SkepNodeMemoryLow", LOW_MEMORY],
+  [
+    "a large node is filled, and runs out later",
+    "SkepProblem",
+    { ...LARGE_NODE, ...problem("memory", NODE_B, "warning", 615) },
+  ],
   ["a site is down", "SkepProblem", { ...ERRORS, ...problem("failing-site", WEB, "critical", 90) }],
   ["a site fails slowly", "SkepSiteErrors", { ...ERRORS, ...SLOW }],
   ["a site is slow", "SkepSiteSlow", SLOW, 75],
@@ -145,10 +160,16 @@ const TROUBLES: readonly [trouble: string, alert: string, series: Series, linger
       [`skep_scale_pinned{${WEB}}`]: gauge(0, 0),
     },
   ],
+  ["a signal fails", "SkepScaleSignalDown", noSignal("redis")],
   [
-    "a signal fails",
-    "SkepScaleSignalDown",
-    { [`skep_scale_signal_up{${WEB},signal="redis"}`]: gauge(1, 0) },
+    "a signal's server is dead",
+    "SkepProblem",
+    { ...noSignal("redis"), ...problem("crash-loop", 'service="queue"') },
+  ],
+  [
+    "no edge counts requests",
+    "SkepProblem",
+    { ...noSignal("requests"), ...problem("edge", NODE_B) },
   ],
   [
     "two managers lose Redis",
