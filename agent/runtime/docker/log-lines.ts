@@ -35,7 +35,3 @@ export async function* joinedLines(
   }
   yield* open.values();
 }
-
-export function piecesOf(lines: readonly JoinedLine[]): number {
-  return lines.reduce((sum, { pieces }) => sum + pieces, 0);
-}

@@ -8,10 +8,12 @@ import type { EngineContainer } from "../../engine/engine-types.ts";
 import { startOfOldestFile } from "../log-rotation-driver.ts";
 import { type LogChunk, lastChunks } from "../runtime.ts";
 import { frameDecoder, hasAttributes, lineDecoder } from "./log-frames.ts";
-import { type JoinedLine, joinedLines, piecesOf } from "./log-lines.ts";
+import { type JoinedLine, joinedLines } from "./log-lines.ts";
 
 const SILENCE_MS = 60_000;
 const FIRST_FILE_MS = 2_000;
+
+const sumOf = (counts: readonly number[]): number => counts.reduce((sum, one) => sum + one, 0);
 
 export async function* readLogs(
   client: EngineClient,
@@ -25,12 +27,11 @@ export async function* readLogs(
   if (tail <= 0) return yield* linesOf(tail);
   // The engine's tail counts the lines after `until` too, and may so leave none.
   if (untilMs !== 0) return yield* await lastChunks(tail, linesOf(-1));
-  // It counts pieces, so the first line that it sends may lack its start.
+  // It counts pieces, so a first reading finds how many of them the wanted lines have.
   for (let asked = tail + 1; ; asked *= 2) {
-    const lines = await Array.fromAsync(linesOf(asked, false));
-    if (lines.length <= tail && piecesOf(lines) >= asked) continue;
-    const last = lines.slice(-tail);
-    return yield* request.follow ? linesOf(Math.max(tail, piecesOf(last))) : last;
+    const pieces = await Array.fromAsync(linesOf(asked, false), (line) => line.pieces);
+    if (pieces.length > tail || sumOf(pieces) < asked)
+      return yield* linesOf(Math.max(tail, sumOf(pieces.slice(-tail))));
   }
 }
 
