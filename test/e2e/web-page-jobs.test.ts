@@ -119,7 +119,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     await closed();
     expect(await envOf("vault")).toEqual(["DB_PASSWORD=hunter2", "MODE=mine"]);
     await press("Roll back");
-    await dialog().locator("ins", { hasText: "theirs" }).waitFor();
+    await dialog().locator("del", { hasText: "mine" }).waitFor();
     await shoot("rollback of a service");
     await docker("service", "rm", "vault");
   });

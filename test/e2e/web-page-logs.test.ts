@@ -19,7 +19,7 @@ test.skipIf(unavailable(...HOSTS_NEED, "chromium"))(
     onTestFinished(() => hosts.stop());
     await hosts.init();
     hosts.image();
-    const host = hosts.node(1);
+    const host = hosts.first;
     const create = ["service", "create", "-d", "--no-resolve-image", "--name", "talk"];
     await host.dockerOk(...create, BUSYBOX_IMAGE, "sh", "-c", SCRIPT);
     const lengths = (text: string) => text.split("\n").map((line) => line.length);

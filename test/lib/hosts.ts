@@ -54,6 +54,7 @@ export class Hosts {
   /** The command prefix for a server on the router. */
   readonly enterRouter: readonly string[];
   readonly folder: string;
+  #isStopped = false;
   readonly #sandbox = new Sandbox();
 
   constructor(options: HostsOptions) {
@@ -118,12 +119,14 @@ export class Hosts {
   }
 
   stop(): void {
+    this.#isStopped = true;
     for (const host of this.nodes) host.release();
     this.#sandbox.remove();
   }
 
-  /** The end of each host's log. */
+  /** The end of each host's log. The logs go when the hosts stop. */
   words(): string {
+    if (this.#isStopped) return "";
     return this.nodes.map((host) => `--- ${host.name}\n${host.log().slice(-LOG_TAIL)}`).join("\n");
   }
 }

@@ -74,8 +74,10 @@ export async function leak(world: World, run: Run): Promise<void> {
     return !text.includes("about to run out") && kill;
   });
   run.note(notice);
-  const metrics = await (await world.hosts.leader()).curl(
-    `http://${(await world.hosts.leader()).plan.metricsAddr}/metrics`,
-  );
-  assert.match(metrics, /^skep_node_memory_room_bytes\{.*hostname="host-1".*\} \d+$/m);
+  const leader = await world.hosts.leader();
+  await eventually("the metric shows room again", WAIT_MS, async () => {
+    const metrics = await leader.curl(`http://${leader.plan.metricsAddr}/metrics`);
+    assert.match(metrics, /^skep_node_memory_room_bytes\{.*hostname="host-1".*\} \d+$/m);
+    return true;
+  });
 }
