@@ -19,6 +19,7 @@ import {
 const LAUNCHER = /^(\S*sh -\w*c |\S*entrypoint\S* |exec )*/;
 /** Clients and Skep derive these labels from the names and the rest of the spec. */
 const DERIVED_LABEL = /^(com\.docker\.|io\.skep\.|skep\.paths$)/;
+const PREFIX = /^[^_/]+_/;
 
 /** Twins have the same key. A database has no twin on a storage that is not the one of its data. */
 export function twinKeyOf(service: Described, storage?: Storage): string {
@@ -51,7 +52,12 @@ function withoutName(service: Described): readonly unknown[] {
   const container = spec.TaskTemplate?.ContainerSpec ?? {};
   const { Command = [], Args = [], Env = [], Secrets = [], Configs = [] } = container;
   const [image = ""] = imageOf(spec).split("@");
-  const inStack = (name = ""): string => name.replace(`${stackOf(spec)}_`, "");
+  const stack = stackOf(spec);
+  // A stack under a new name goes on with the old one's volumes, which keep that one's prefix.
+  const inStack = (name = ""): string =>
+    stack === undefined
+      ? name
+      : name.replace(name.startsWith(`${stack}_`) ? `${stack}_` : PREFIX, "");
   const lists = [
     Env,
     storagesOf(service).flatMap(({ origin, target, device, name, subpath }) =>
