@@ -4,10 +4,10 @@
  */
 
 import { hash } from "node:crypto";
+import { databaseOfFolder } from "../../shared/domain/images/databases.ts";
 import type { Secret } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { variablesOf } from "../../shared/domain/specs/spec-parts.ts";
-import { isAtOrIn } from "../../shared/domain/volumes/folders.ts";
 import type { ConfigId, SecretId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 import { databaseServedBy } from "./mounts/twins.ts";
@@ -16,8 +16,6 @@ export interface FirstStart {
   readonly database: string;
   /** Without `_FILE`. */
   readonly variables: RegExp;
-  /** An image that is built on the database's has another name, but this folder. */
-  readonly folder: string;
   /** Changes a password in the running database. */
   readonly step: string;
 }
@@ -26,25 +24,21 @@ const FIRST_STARTS: readonly FirstStart[] = [
   {
     database: "PostgreSQL",
     variables: /^POSTGRES(?:QL)?_(?:(?:POSTGRES_)?PASSWORD|USER(?:NAME)?|DB|DATABASE)$/,
-    folder: "/var/lib/postgresql",
     step: "ALTER ROLE name PASSWORD '…' in psql",
   },
   {
     database: "MySQL",
     variables: /^(?:MYSQL|MARIADB)_(?:(?:ROOT_)?PASSWORD(?:_HASH)?|USER|DATABASE)$/,
-    folder: "/var/lib/mysql",
     step: "ALTER USER name IDENTIFIED BY '…'",
   },
   {
     database: "MongoDB",
     variables: /^MONGO(?:DB)?_(?:INITDB_)?(?:ROOT_)?(?:PASSWORD|USER(?:NAME)?)$/,
-    folder: "/data/db",
     step: "db.changeUserPassword(name, '…') in mongosh",
   },
   {
     database: "RabbitMQ",
     variables: /^RABBITMQ_DEFAULT_(?:USER|PASS)$/,
-    folder: "/var/lib/rabbitmq",
     step: "rabbitmqctl change_password name '…'",
   },
 ];
@@ -56,7 +50,7 @@ export function firstStartOf(variable: string): FirstStart | undefined {
 /**
  * Returns a digest of each such variable's value, by the variable's name. A client has the same
  * variables, so only the server's count.
- * @param target where the service writes its data
+ * @param target where it writes, which tells an image that is built on a database's
  * @param renewed secrets whose new data the service is going to get
  */
 export function firstValuesOf(
@@ -68,7 +62,7 @@ export function firstValuesOf(
   const server = databaseServedBy(spec);
   const entries = [...variablesOf(spec)].flatMap(([name, text]) => {
     const first = firstStartOf(name);
-    if (!first || !(first.database === server || isAtOrIn(target, first.folder))) return [];
+    if (!first || ![server, databaseOfFolder(target)?.name].includes(first.database)) return [];
     const value = name.endsWith("_FILE") ? textAt(tx, spec, text, renewed) : text;
     return value ? [[name, hash("sha256", value)]] : [];
   });

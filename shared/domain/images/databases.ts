@@ -83,3 +83,7 @@ export function databaseOfImage(image: string): Database | undefined {
 export function databaseOfPort(port: string): Database | undefined {
   return DATABASES.find(({ ports }) => ports.includes(port));
 }
+
+export function databaseOfFolder(path: string): Database | undefined {
+  return DATABASES.find(({ folders }) => folders.some((one) => `${path}/`.startsWith(`${one}/`)));
+}
