@@ -162,8 +162,9 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   test("services, secrets and configs", async () => {
     await post("/services/shop_web/restart", {});
     await post("/services/shop_web/restart?warnings=1", {});
-    await get("/services/shop_web/history");
     await get("/services/shop_web/settings");
+    const [{ Version }] = await get("/services/shop_web/history");
+    expect(await get(`/services/shop_web/difference?to=${Version}`)).toEqual([]);
     for (const verb of ["stop", "start"]) await post(`/${verb}`, { Services: ["shop_web"] });
     await post("/restart", { Services: ["shop_db"] });
     for (const kind of ["secrets", "configs"]) {

@@ -52,6 +52,7 @@ const ROWS: readonly (readonly [method: string, target: string, least: AccessRol
   ["GET", "/skep/v1/volume-moves", READ],
   ["GET", "/skep/v1/volumes/shop_data/size", WRITE],
   ["GET", "/skep/v1/services/web/settings", READ],
+  ["GET", "/skep/v1/services/web/difference?to=1", WRITE],
   ["GET", "/skep/v1/stacks", READ],
   ["GET", "/skep/v1/stacks/shop/history", READ],
   ["GET", "/skep/v1/stacks/shop/difference?from=1&to=2", READ],

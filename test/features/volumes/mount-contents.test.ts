@@ -86,7 +86,7 @@ test("another team's volume with a similar name is not taken for a slot's", asyn
 });
 
 test("a second replica is a problem only once the image's VOLUME holds data", async () => {
-  const paths = ["/tmp"];
+  const paths = ["/srv"];
   const shop = await shopWith([app("web", [])], { paths });
   shop.contents.set(Object.keys(shop.cluster.homes())[0], NONE);
   const { refused } = await shop.up([app("web", [], { Replicas: 2 })], { paths });

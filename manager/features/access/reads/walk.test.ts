@@ -63,6 +63,7 @@ const REQUESTS = {
   "/skep/v1/scale/:id": ({ stack }) => [`${stack}_web`],
   "/skep/v1/schedules": () => [""],
   "/skep/v1/schedules/:id": ({ stack }) => [`${stack}_job`],
+  "/skep/v1/services/:id/difference": ({ web }) => [`${web}?to=1`],
   "/skep/v1/services/:id/history": ({ web }) => [web],
   "/skep/v1/services/:id/settings": ({ stack }) => [`${stack}_db`],
   "/skep/v1/stacks": () => [""],
