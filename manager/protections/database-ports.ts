@@ -157,7 +157,10 @@ export const DATABASE_PORT: ChangeRule = {
   }),
 };
 
-/** Names the databases' ports that answer everybody, although their specs don't say 0.0.0.0. */
+/**
+ * Names the databases' ports that answer everybody, although their specs don't say 0.0.0.0.
+ * @notice open-database A database's port answers everybody, though it does not say `0.0.0.0`.
+ */
 export function openDatabaseNotices({ tx }: Scene): readonly Notice[] {
   return [...tx.all("service")].flatMap((service) =>
     databasePortsOf(service.spec).flatMap((port) => {

@@ -1,6 +1,7 @@
 /** Lists the files that `npm run generate` writes from the code. */
 import { renderLabelNames, renderLabelsReference } from "./labels.ts";
 import { renderOpenApi } from "./openapi/document.ts";
+import { renderProblemsReference } from "./problems.ts";
 import { renderRouteTable } from "./route-table.ts";
 import { renderRoutesReference } from "./routes-reference.ts";
 import { renderRuleIds, renderRulesReference } from "./rules.ts";
@@ -27,6 +28,7 @@ export const OUTPUTS: readonly Output[] = [
   { file: "docs/reference/labels.md", render: renderLabelsReference },
   { file: "shared/domain/gen/rules.ts", render: renderRuleIds },
   { file: "docs/reference/rules.md", render: renderRulesReference },
+  { file: "docs/reference/problems.md", render: renderProblemsReference },
   // The CLI imports files of shared/gen, so it is loaded after they are written.
   {
     file: "docs/reference/skep.md",
@@ -35,5 +37,9 @@ export const OUTPUTS: readonly Output[] = [
   {
     file: "docs/reference/compose.md",
     render: async () => (await import("./compose.ts")).renderComposeReference(),
+  },
+  {
+    file: "docs/reference/limits.md",
+    render: async () => (await import("./limits.ts")).renderLimitsReference(),
   },
 ];

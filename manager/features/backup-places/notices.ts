@@ -14,7 +14,10 @@ import type { ExposedVolume } from "./exposed.ts";
 
 type Some = readonly ExposedVolume[];
 
-/** A team sees only its own notice, so each owner has one. */
+/**
+ * A team sees only its own notice, so each owner has one.
+ * @notice no-backup A volume has no backup off its machine.
+ */
 export function noBackupNotices(tx: ReadTx, exposed: Some): readonly Notice[] {
   const byOwner = [...Map.groupBy(exposed, ({ service }) => service.owner ?? "")];
   return byOwner

@@ -13,6 +13,7 @@ import { namesOf } from "../../checks/wording.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { carries, membersOf } from "./obstacles.ts";
 
+/** @notice plain-networks Networks are not encrypted between public addresses. */
 export function plainNetworkNotices({ tx }: Pick<Scene, "tx">): readonly Notice[] {
   const { spec, plainNetworks, addresses } = clusterLinksIn(tx);
   if (plainNetworks.length === 0) return [];

@@ -14,6 +14,10 @@ import { namesOf } from "../../checks/wording.ts";
 import { inheritanceWarnings } from "../../image-volumes/removal.ts";
 import { hasOwnData } from "../../volumes/mounts/records.ts";
 
+/**
+ * @notice inherited-volume A new service has got the data that a removed one left in a `VOLUME`.
+ * @notice kept-scratch A service keeps a scratch `VOLUME`, and so waits for its node.
+ */
 export function imageVolumeNotices({ tx, now }: Scene): readonly Notice[] {
   return [...tx.all("service")].filter(hasOwnData).flatMap((service) => {
     const { spec, files, meta, owner } = service;

@@ -68,6 +68,7 @@ function spreadsAgain(tx: ReadTx, { service, task, to }: Move): boolean {
   return here.length > 1 && there.length > 0 && !there.some(isWanted);
 }
 
+/** @notice rebalance `skep rebalance` would relieve a full node, or spread a service again. */
 function rebalanceNotices(relieved: readonly Node[], moves: readonly Move[]): readonly Notice[] {
   const nodes = relieved.map(nodeSubject);
   const services = [...new Set(moves.map(({ service }) => service))].map(serviceSubject);

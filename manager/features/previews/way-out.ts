@@ -86,6 +86,7 @@ function placesOfParent(tx: ReadTx, parent: string): readonly Place[] {
   return [...ofServices, ...ofFiles];
 }
 
+/** @notice blocked-hosts In the last hour, a preview has looked up hosts that are not open. */
 export function blockedHostNotices({ tx, views }: Scene): readonly Notice[] {
   const reports = [...(views.read(BLOCKED_HOSTS)?.values() ?? [])].flatMap((rows) => [...rows]);
   return [...Map.groupBy(reports, ([owner]) => owner)].flatMap(([owner, rows]) => {

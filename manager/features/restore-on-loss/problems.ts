@@ -185,7 +185,10 @@ function newsFinding(scene: Scene, move: Restore): Finding {
   };
 }
 
-/** A notice ends when a person has deleted or taken the old copies, or with the move's record. */
+/**
+ * A notice ends when a person has deleted or taken the old copies, or with the move's record.
+ * @notice restored-volumes Skep has restored volumes automatically, and writes were lost.
+ */
 export function restoreNotices(scene: Scene): readonly Notice[] {
   const { tx, volumes: records } = scene;
   return restoresIn(scene).flatMap((move) => {

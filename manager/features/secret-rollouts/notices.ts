@@ -4,6 +4,9 @@ import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { ownedBy, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { rotatedSecretsOf, staleSecretText } from "../../protections/rotated-secrets.ts";
 
+/**
+ * @notice rotated-secret A service has gone back to a value that `skep secret set` has replaced.
+ */
 export function rotatedSecretNotices({ tx }: Pick<Scene, "tx">): readonly Notice[] {
   const replaced = [...tx.all("secret")].filter(({ replacedBy }) => replacedBy !== undefined);
   const rolling = new Set(

@@ -34,6 +34,7 @@ export function mirrorOrders(
   return byNode;
 }
 
+/** @notice no-mirror A service's backups have no local mirror, so its pauses include an upload. */
 export function mirrorNotices({ tx, views }: Scene): readonly Notice[] {
   const mirrors = views.read(MIRRORS_VIEW);
   if (![...tx.all("node")].some(({ id }) => mirrors?.reportsOf(id)?.size)) return [];

@@ -12,41 +12,77 @@ import type { Verdict } from "./verdict.ts";
 
 /** The list of problems has this order. A cause comes before what it may have caused. */
 export const PROBLEM_KINDS = [
+  /** A manager has been unreachable for 15 s, or the managers have had no leader for 8 s. */
   "quorum",
+  /** A node has been down for 6 s. */
   "lost-node",
+  /** `skep node reboot` works on a node, or has queued one within the last day. */
   "reboot",
+  /** After `--force-new-cluster` or a restore, the old managers could come back, or have. */
   "second-cluster",
+  /** The managers' copies of the cluster's state differ. */
   "differing-states",
+  /** A disk of skepd or the engine has returned errors for 12 s, or a write has hung for 30 s. */
   "failing-disk",
+  /** A manager has had writes pending for 20 s, or can't reach the leader's control port. */
   "stalled-writes",
+  /** A node's Docker or Podman has not responded for 15 s, or can't start processes. */
   "engine",
+  /** A disk is 90% full with at most 100 GiB free, or uses 90% of its inodes (critical: 98%). */
   "disk",
+  /** A node is short of memory, or will run out within five minutes at the present rate. */
   "memory",
+  /** A node's firewall has lost the engine's own rules. */
   "lost-rules",
+  /** Packets are lost between two nodes, or a network that a service needs does not work. */
   "network",
+  /** A node's proxy for the sites, a floating address or a site's access rules don't work. */
   "edge",
+  /** A running task has been paused, or stopped by a signal, for about half a minute. */
   "frozen-tasks",
+  /** Two tasks of a replica have failed in a row, or a failed one is not replaced within 20 s. */
   "crash-loop",
+  /** Two tasks in a row could not start, for example because the image is missing. */
   "rejected-tasks",
+  /** A service runs on new data while its earlier data are elsewhere. */
   "left-data",
+  /** A task can't use its volume or mount, or a move or a restore of its volume is stuck. */
   "waiting-volume",
+  /** No node has been found for a task for 10 s. */
   "waiting-tasks",
+  /** An update or a rollback has failed and is paused, needs your action, or was rolled back. */
   "update",
+  /** For 30 s, a task that should get traffic has failed its traffic check. */
   "failing-check",
+  /** A start has made no progress for 2 min, or a task has ended and is not replaced. */
   "missing-replicas",
+  /** Visitors' requests fail on the way from the proxy to a site's tasks. */
   "unreachable-site",
+  /** A site's application fails nearly all requests, or clearly more than before an update. */
   "failing-site",
+  /** A running task has listened on none of its published TCP ports for a minute. */
   "closed-ports",
+  /** A part of Skep that a service depends on has been failing for a minute. */
   "failing-loop",
+  /** A node is listed as ready, but one of its checks has given no result for 45 s. */
   "no-evidence",
+  /** A certificate of a site, a node or the cluster's root is unusable, or expires soon. */
   "certificate",
+  /** A job has failed, or a scheduled run has failed, was missed or blocks the next ones. */
   "failed-job",
+  /** A backup or a drill fails, or backups are an hour late, have stopped or are far smaller. */
   "failed-backup",
+  /** An automatic restore of a volume would not be possible, or has just happened. */
   "restore-on-loss",
+  /** Five attempts in a row to reach a receiver of notifications have failed. */
   "notifications",
+  /** After a restore or `--force-new-cluster`, logins wait for confirmation. */
   "waiting-logins",
+  /** A manager can't open the port for logins. */
   "access-port",
+  /** The audit log is full, and has shortened records or removed them early. */
   "full-audit",
+  /** Nodes have run different versions of Skep for a minute. */
   "mixed-versions",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];

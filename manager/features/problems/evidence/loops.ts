@@ -59,6 +59,7 @@ function titleOf(node: Node): string {
   return `A part of Skep keeps failing on ${hostnameOf(node)}`;
 }
 
+/** @notice failing-loop A part of Skep keeps failing, but no service depends on it. */
 function noticeOf(node: Node, failure: NodeResult): Notice {
   const text = `${titleOf(node)}. ${textOf(failure)}`;
   return { kind: "failing-loop", text, services: [], nodes: [nodeSubject(node)] };

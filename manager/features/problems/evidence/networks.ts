@@ -80,6 +80,7 @@ function findingOf(
   });
 }
 
+/** @notice network An unused network does not work, or a subnet hides a node's route. */
 function noticeOf(detail: string, faults: readonly NodeFault[]): Notice {
   const nodes = distinct(faults.map(({ node }) => nodeSubject(node)));
   return {

@@ -198,6 +198,7 @@ function repairOf({ tx }: Scene, { cause, networks, to }: BrokenPath): string {
   return `Open ${namesOf([...new Set(ports)])} between the nodes, in their firewalls and in the hoster's, and check their routes.`;
 }
 
+/** @notice unused-path Packets are lost between two nodes, but no service depends on them. */
 function noticeOf(scene: Scene, paths: readonly BrokenPath[]): Notice {
   const [worst, nodes] = [worstOf(paths), nodesAtFault(paths, paths)];
   const text = `${titleOf(worst, nodes)}. No service uses that path now. ${repairOf(scene, worst)} \`skep network doctor\` on ${nodes[0]?.name} says more.`;

@@ -202,6 +202,14 @@ function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
   return { ...logs, alternatives: [logs, cause === "no-connection" ? doctor : restart] };
 }
 
+/**
+ * @notice site-maintenance An application answers with 503 and `Retry-After`.
+ * @notice site-busy A task reads no new connections, but no request has failed yet.
+ * @notice site-bypassed A task accepts no connections, so other tasks get its requests.
+ * @notice site-bad-gateway Some requests end with the status 502 or 504.
+ * @notice site-errors An application answers some requests with a status of 500 or above.
+ * @notice site-abandoned Visitors give up before the response arrives.
+ */
 function noticeOf(scene: Scene, complaint: Complaint): Notice {
   const { service, cause, edges } = complaint;
   const subject = serviceSubject(service);
@@ -222,6 +230,7 @@ function noticeOf(scene: Scene, complaint: Complaint): Notice {
   };
 }
 
+/** @notice site-firewall A node's firewall seems to block port 443, and no request arrives. */
 function firewallNotices(scene: Scene, results: readonly NodeResult[]): readonly Notice[] {
   const closed = results.filter(({ cause }) => cause === CLOSED_FIREWALL.cause);
   return [...new Set(closed.map(({ nodeId }) => nodeId))].flatMap((id) => {

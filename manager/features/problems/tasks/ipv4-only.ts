@@ -18,6 +18,7 @@ import { namesOf } from "../../../checks/wording.ts";
 
 export const IPV4_ONLY: NodeReports<Ipv4Only> = nodeReports(IPV4_ONLY_TOPIC);
 
+/** @notice ipv4-only A published port refuses IPv6 clients, as its server listens on 0.0.0.0. */
 export function ipv4OnlyNotices(scene: Scene): readonly Notice[] {
   const byService = Map.groupBy(taskReportsIn(scene, IPV4_ONLY), ({ task }) => task.serviceId);
   return [...byService].flatMap(([id, reports]) => {

@@ -23,6 +23,7 @@ import { specOfTask } from "../services/service-tasks.ts";
 
 export const OOM_KILLS: NodeReports<OomKills> = nodeReports(OOM_KILLS_TOPIC);
 
+/** @notice oom-kills The kernel has killed a task, or processes of one, for lack of memory. */
 export function oomKillNotices(scene: Scene): readonly Notice[] {
   const { tx } = scene;
   const all = taskReportsIn(scene, OOM_KILLS);

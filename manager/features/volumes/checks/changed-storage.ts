@@ -52,6 +52,9 @@ export function changedStorageFindings(scene: Scene): readonly Finding[] {
   );
 }
 
+/**
+ * @notice outdated-mount A read-only mount's source has changed, or a volume's options don't apply.
+ */
 export function changedStorageNotices(scene: Scene): readonly Notice[] {
   const harmless = changesIn(scene).filter((changed) => !isHarmful(scene, changed));
   return byService(harmless, (first, all) => ({

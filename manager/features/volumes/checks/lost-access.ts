@@ -40,7 +40,10 @@ function keyOf({ id }: Service): string {
   return `lost-access ${id}`;
 }
 
-/** The task may never have needed to write there. */
+/**
+ * The task may never have needed to write there.
+ * @notice unwritable-mount After a `chown` or `chmod`, a task can't write to one of its mounts.
+ */
 export function lostAccessNotices(scene: Scene): readonly Notice[] {
   return byService(lockedIn(scene, "no-write"), (first, all) => ({
     kind: "unwritable-mount",

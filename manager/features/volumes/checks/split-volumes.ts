@@ -25,6 +25,7 @@ import { sharableVolumes, whyNotOnOneNode } from "../../../volumes/sharing.ts";
 /** The notice spells out so many copies, and leaves the others to the reader. */
 const MAX_COPIES = 4;
 
+/** @notice split-volume A service's replicas have separate volumes of one name on several nodes. */
 export function splitVolumeNotices({ tx }: Scene): readonly Notice[] {
   const notices: Notice[] = [];
   tx.each("service", (service) => {
