@@ -6,8 +6,8 @@ import { findCommand } from "../../shared/node/programs/find.ts";
 
 const MIB = 1024 * 1024;
 /** Compose reads 500 services in one second. */
-const CPU_SECONDS = 30;
-const MEMORY_MIB = 1024;
+export const CPU_SECONDS = 30;
+export const MEMORY_MIB = 1024;
 /** The stacks of Go's threads count too, although they stay almost empty. */
 const STACK_MIB = 8;
 const THREADS_PER_PROCESSOR = 2;

@@ -14,7 +14,7 @@ import { findNetwork } from "./service-references.ts";
 
 /** A node may use a quarter of a network. */
 const MOST_SHARES = 4;
-const MOST_CONTAINERS = 1_000;
+export const MOST_CONTAINERS = 1_000;
 
 export interface AttachRequest {
   readonly network: string;

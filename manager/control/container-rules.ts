@@ -23,9 +23,9 @@ const IMAGE = new RegExp(
   `^(?:${HOST}/)?${COMPONENT}(?:/${COMPONENT})*(?::[\\w][\\w.-]{0,127})?` +
     "(?:@[A-Za-z][A-Za-z0-9]*(?:[+._-][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?$",
 );
-const MAX_IMAGE = 1024;
+export const MAX_IMAGE = 1024;
 /** Linux's HOST_NAME_MAX. */
-const MAX_HOSTNAME = 64;
+export const MAX_HOSTNAME = 64;
 
 export function checkContainer(spec: ContainerSpec): void {
   checkImage(spec.Image);

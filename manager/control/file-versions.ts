@@ -24,7 +24,7 @@ export const ROLLOUT_DELAY_MS = 5_000;
  */
 export const DEPLOY_DELAY_MS = 300_000;
 /** The store keeps this many versions that no service uses. */
-const KEPT_VERSIONS = 5;
+export const KEPT_VERSIONS = 5;
 
 export interface NewVersion {
   /** The id that a new version gets. */

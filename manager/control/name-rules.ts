@@ -4,9 +4,9 @@ import { refuse, show } from "../../shared/util/document.ts";
 // One letter or digit per round; more takes exponential time when a name fails at its end.
 const DNS_NAME = /^[a-zA-Z0-9](?:[-_]*[A-Za-z0-9])*$/;
 const NAME_IN_STACK = /^[a-zA-Z0-9](?:\.?[\w-])*$/;
-const MAX_DNS_NAME = 63;
+export const MAX_DNS_NAME = 63;
 const FILE_NAME = /^[a-zA-Z0-9]+(?:[a-zA-Z0-9\-_.]*[a-zA-Z0-9])?$/;
-const MAX_FILE_NAME = 64;
+export const MAX_FILE_NAME = 64;
 
 /** @param stack the object's. A stack's names come from a Compose file, which allows more. */
 export function checkDnsName(name: string | undefined, stack?: string): string {

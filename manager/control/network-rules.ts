@@ -24,8 +24,8 @@ const LOCAL_DRIVERS: ReadonlySet<string> = new Set(["host", "null", ...NODE_LOCA
 const INTERNAL_LABEL = "com.docker.swarm.internal";
 const CONFIGURATIONS_ARE_LOCAL = "configuration networks are local to a node, expected scope local";
 /** Larger subnets are typing errors; smaller ones have no room. */
-const PREFIXES = { 32: { least: 8, most: 30 }, 128: { least: 16, most: 126 } } as const;
-const MOST_SEGMENTS = 64;
+export const PREFIXES = { 32: { least: 8, most: 30 }, 128: { least: 16, most: 126 } } as const;
+export const MOST_SEGMENTS = 64;
 const MTU_OPTION = "com.docker.network.driver.mtu";
 const VNI_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 

@@ -11,9 +11,9 @@ import { parseLargeService } from "./port-rules.ts";
  * The leader parses a document in one go, which delays heartbeats. An entry holds a service's spec
  * three times; files are in base64 here.
  */
-const MAX_DOCUMENT_BYTES = 1024 * 1024;
+export const MAX_DOCUMENT_BYTES: number = 1024 * 1024;
 /** The API has about 85 bytes for each port of a range. */
-const MAX_WITH_PORTS_BYTES = 4 * 1024 * 1024;
+export const MAX_WITH_PORTS_BYTES: number = 4 * 1024 * 1024;
 const MANY_PORTS = 1_000;
 const MAX_FILE_DOCUMENT_BYTES = 1.5 * 1024 * 1024;
 

@@ -31,14 +31,14 @@ import { respellLabels } from "./respell-labels.ts";
 const MIN_NANO_CPUS = 1_000_000;
 const MIN_MEMORY = 4 * 1024 * 1024;
 /** Catches typing errors. */
-const MAX_TASKS = 1_000_000;
+export const MAX_TASKS = 1_000_000;
 
 /** Limits the leader's and the agents' work. */
-const MAX_ACTIONS = 1_000;
+export const MAX_ACTIONS = 1_000;
 /** The check of mounts compares each with the service's others. */
-const MAX_MOUNTS = 500;
+export const MAX_MOUNTS = 500;
 
-const MAX_ALIAS = 253;
+export const MAX_ALIAS = 253;
 const ALIAS = /^[a-zA-Z0-9_](?:[a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$/;
 
 /**

@@ -11,7 +11,7 @@ import { choice, conform, integer, object, refuse, string } from "../../shared/u
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
 
-const MAX_TOKENS = 1000;
+export const MAX_TOKENS = 1000;
 
 export function parseUiToken(document: unknown): UiTokenSpec {
   const fields = object({

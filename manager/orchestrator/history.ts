@@ -13,7 +13,7 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { compareSpecs } from "./dirty.ts";
 import type { ServiceView } from "./service-view.ts";
 
-const MAX_VERSIONS = 10;
+export const MAX_VERSIONS = 10;
 /** Of JSON, for the versions that nothing runs. A spec can have hundreds of kB. */
 const MAX_BYTES = 1 << 20;
 

@@ -29,7 +29,7 @@ import { WriteQueue } from "./write-queue.ts";
 const BATCH_BYTES = 1 << 20;
 const BATCH_ACTIONS = 8_192;
 /** The log's limit. Larger entries would delay heartbeats. */
-const MAX_ENTRY_BYTES = 8 << 20;
+export const MAX_ENTRY_BYTES: number = 8 << 20;
 
 const UNKNOWN: Origin = { writtenMs: 0, raftId: 0 };
 

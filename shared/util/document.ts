@@ -94,9 +94,9 @@ export function defaultsOf<Of extends Fields>({ fields }: { readonly fields: Of 
   return Object.fromEntries(all.filter(([, value]) => value !== undefined));
 }
 
-const MAX_DEPTH = 32;
+export const MAX_DEPTH = 32;
 /** Also for fields that no shape reads. Some thousand levels overflow `JSON.stringify`. */
-const MAX_BODY_DEPTH = 1_000;
+export const MAX_BODY_DEPTH = 1_000;
 const SHOWN_CHARACTERS = 80;
 
 /** @param field empty if the message needs none */

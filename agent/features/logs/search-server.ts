@@ -72,7 +72,7 @@ const PROGRAM = "dist/agent/features/logs/search/main.js";
 const SEARCHES_AT_ONCE = 4;
 /** Then a search counts as slow, or as paused by its reader, and another one may begin. */
 const LEASE_MS = 5_000;
-const MAX_SEARCHES = 64;
+export const MAX_SEARCHES = 64;
 /** An engine that hangs on one container must not hold the other lines back for long. */
 const ENGINE_MS = 15_000;
 const ALIVE_MS = 2_000;

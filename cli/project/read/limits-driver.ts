@@ -21,9 +21,9 @@ import {
 } from "./yaml-limits.ts";
 
 /** A file counts each time that it is included. */
-const MAX_FILES = 1_000;
+export const MAX_FILES = 1_000;
 /** A stack has at most 500. The others may be under profiles, or be there to be extended. */
-const MAX_SERVICES = 2_000;
+export const MAX_SERVICES = 2_000;
 const STDIN = "-";
 
 type Fields = Readonly<Record<string, unknown>>;

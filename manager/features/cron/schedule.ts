@@ -11,7 +11,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { type CronTimes, parseCron } from "./cron-times.ts";
 import { CRON_LABEL, OVERLAP_LABEL, type Overlap, TIMEZONE_LABEL, WINDOW_LABEL } from "./labels.ts";
 
-const KEPT_RUNS = 20;
+export const KEPT_RUNS = 20;
 const DEFAULT_WINDOW_MS = 3_600_000;
 /**
  * If the clock is set back by less than this, all ticks that have passed stay decided. A decision

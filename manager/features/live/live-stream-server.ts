@@ -14,7 +14,7 @@ const MAX_BEHIND_BYTES = 8 << 20;
 /** For readers that resume. */
 const KEPT_BYTES = 8 << 20;
 const KEPT_MS = 600_000;
-const MAX_READERS = 500;
+export const MAX_READERS = 500;
 
 interface KeptLine {
   readonly index: number;

@@ -63,7 +63,7 @@ export type FromPlan =
   | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
 
 /** Each takes as much memory as the manager's own state. */
-const MAX_OPEN = 4;
+export const MAX_OPEN = 4;
 /** Limited callers leave one plan to the admins, and each leaves one to the others. */
 const MAX_OF_LIMITED = 3;
 const MAX_OF_A_LOGIN = 2;

@@ -34,7 +34,7 @@ import type { StackWrite } from "./outcome.ts";
 import { type GivenVariables, parseDeployVariables } from "./variables/parse.ts";
 
 /** The leader checks a stack in one go, and answers nobody else meanwhile. */
-const MAX_OBJECTS = 500;
+export const MAX_OBJECTS = 500;
 const MAX_FILES = 100;
 const MAX_FILE_NAME = 512;
 const MAX_SOURCE_BYTES = 16_384;

@@ -9,7 +9,7 @@ import type { StackWrite } from "./outcome.ts";
 import { versionBefore } from "./rollback-target.ts";
 import { type Inputs, type StackHistory, versionAfter } from "./versions.ts";
 
-const KEPT_VERSIONS = 10;
+export const KEPT_VERSIONS = 10;
 
 /**
  * Ends a deploy or a rollback. If that has changed anything, it stores what ran before and what

@@ -35,7 +35,7 @@ export interface WakerOptions {
 /** A request waits this long, unless its site says otherwise. */
 export const HOLD_MS = 30_000;
 export const MAX_HELD_OF_SITE = 1_000;
-const MAX_HELD = 5_000;
+export const MAX_HELD = 5_000;
 const RETRY_MS = 100;
 const KEEP_ALIVE_MS = 15_000;
 /** A refused request may send the rest of its body for this long. */

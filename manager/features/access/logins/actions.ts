@@ -20,7 +20,7 @@ import { beginTeams, type WithCa } from "./ca.ts";
 import { loginCalled, refuseUnknown } from "./report.ts";
 import { changed, changedRights, parseCreate, parseGrantChange, parseUpdate } from "./settings.ts";
 
-const MAX_LOGINS = 1_000;
+export const MAX_LOGINS = 1_000;
 
 export interface Written {
   readonly id: string;

@@ -41,7 +41,7 @@ export interface LogBrokerOptions extends DutyOptions {
 }
 
 const BUFFER_BYTES = 1 << 20;
-const MAX_READERS = 1_000;
+export const MAX_READERS = 1_000;
 const MAX_ERROR = 512;
 /** A node that is silent for longer counts as lost. */
 const SILENCE_MS = 60_000;
