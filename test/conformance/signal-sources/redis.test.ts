@@ -8,7 +8,7 @@ import { unavailable } from "../../lib/machine.ts";
 import { type RedisServer, startRedis } from "../../lib/redis.ts";
 
 const HOST = "127.0.0.1";
-/** docs/reference/scheduling.md promises that these rights are enough. */
+/** docs/guides/autoscaling.md promises that these rights are enough. */
 const RIGHTS = [
   "~jobs*",
   "+type",
