@@ -14,7 +14,7 @@ const STEP_S = 2;
 const AFTER_MS = 3_000;
 /**
  * The load moves on with each step, so that it uses no source port twice for one published port.
- * Docker may delete such a connection's conntrack entry (docs/design/network-design.md).
+ * Docker may delete such a connection's conntrack entry (agent/network/kernel/README.md).
  */
 const PORTS = Array.from({ length: 16 }, (_, at) => 8000 + at);
 

@@ -71,7 +71,7 @@ spelling again changes nothing.
 | \`skep.after\` | \`db: Healthy\`, \`db:service_healthy\` | \`db:healthy\` | \`db\` |
 | an address | \`localhost\`, \`[::1]\` | \`127.0.0.1\`, \`::1\` | a port, a network |
 
-[Schedules and time zones](scheduling.md#cron-expressions) have their own table.
+[Schedules and time zones](cron.md) have their own page.
 
 ## Labels of nodes
 

@@ -55,7 +55,7 @@ Accepted findings come back as warnings. \`--accept\` takes a finding's \`ID\` t
 
 ## The leader's rules
 
-These hold for every client. [Volumes](volumes.md#guarded-changes) and [deploys](deploys.md#deploys-that-need-confirmation) have their exact conditions.
+These hold for every client. The guides to [volumes](../guides/volumes.md#changes-that-leave-data-behind) and [stacks](../guides/stacks.md#changes-that-need-confirmation) explain the common cases.
 
 ${tableOf(LEADER_RULES)}
 

@@ -16,7 +16,7 @@ export function renderSkepdReference(): string {
 
 <!-- \`npm run generate\` writes this page from agent/config/config-schema.ts. Do not edit it. -->
 
-Each option can be a flag, an environment variable, or a key of [the configuration file](configuration.md). The key is the
+Each option can be a flag, an environment variable, or a key of [the configuration file](../guides/operations.md#configuring-skepd). The key is the
 flag's long name, unless the table names another. A flag overrides the environment, and the environment overrides the file. In a
 variable, commas separate the values of an option that can be repeated.
 

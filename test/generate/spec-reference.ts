@@ -22,7 +22,7 @@ and Skep keeps fields that it does not know. Durations are nanoseconds, memory i
   \`MaxConcurrent\`.
 - **needs**: some values of the field take [this grant](../guides/teams.md#grants) from a login with the role \`deploy\`.
 - Managers write \`FromLabels\` from [the labels for devices](../guides/host-access.md#hardware-and-privileges). They ignore it in a request, and leave it out of answers.
-- The leader decides \`SharesHome\` from [the service's volumes](volumes.md#several-replicas), whatever a request says. Answers have it as the label \`io.skep.shared-home\`.
+- The leader decides \`SharesHome\` from [the service's volumes](../guides/volumes.md#several-replicas), whatever a request says. Answers have it as the label \`io.skep.shared-home\`.
 
 ${table(["field", "type", "limits", "since API", "default", "needs"], rowsOf(SERVICE_SPEC.fields, "", SERVICE_RULES))}
 `;

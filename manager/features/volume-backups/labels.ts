@@ -95,7 +95,8 @@ const DUMP_ONLY_LABEL: Label<"on" | "off"> = {
   ...ofBackups,
   name: `${BACKUP_LABEL_NAME}.dump-only`,
   ...SWITCH,
-  about: "Says that the volumes hold [only a dump of other services' data](backups.md#series).",
+  about:
+    "Says that the volumes hold [only a dump of other services' data](../guides/volume-backups.md#a-pause-or-a-command).",
 };
 
 const PAUSE_LABEL: Label<number> = {

@@ -1,6 +1,6 @@
 /**
  * Splits a network into segments, because an engine's bridge takes one subnet per address family.
- * Segment n has the n-th subnet of each family. See docs/design/network-design.md.
+ * Segment n has the n-th subnet of each family. See agent/network/README.md.
  *
  * INVARIANT: a network's subnets keep their order, so that its segments never change.
  */

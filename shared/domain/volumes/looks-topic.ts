@@ -1,6 +1,6 @@
 /**
  * The leader asks a node whether a volume or a folder holds data: something that neither the
- * project's checkout nor the image is known to have supplied (docs/design/volumes.md).
+ * project's checkout nor the image is known to have supplied (manager/volumes/mounts/README.md).
  *
  * Each order has a key of its own. The node looks once, and answers under that key.
  */

@@ -26,7 +26,7 @@ const ALLOWANCES = [
   ...["volume-options", "image-mounts", "network-options", "shared-names"],
 ] as const;
 
-/** The values of the grant `allow`. docs/reference/access.md says what each one covers. */
+/** The values of the grant `allow`. docs/guides/teams.md says what each one covers. */
 export type Allowance = (typeof ALLOWANCES)[number];
 
 /** Ends a path or a volume that may be mounted only for reading. */

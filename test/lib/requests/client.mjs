@@ -12,7 +12,7 @@ const TIMEOUT_MS = 10_000;
 /**
  * With --fresh-ports, each URL takes these source ports in turn, which lasts about two minutes. The
  * kernel uses a port again sooner, and Docker may break that connection when a container ends
- * (docs/design/network-design.md).
+ * (agent/network/kernel/README.md).
  */
 const FIRST_PORT = 10_000;
 const PORTS = 22_000;

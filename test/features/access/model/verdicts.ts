@@ -1,4 +1,4 @@
-/** Says what docs/reference/access.md promises a login for a command. */
+/** Says what docs/guides/teams.md promises a login for a command. */
 import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type Given, type Login, type Service, specsOf } from "./given.ts";
 import {
