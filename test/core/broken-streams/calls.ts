@@ -112,6 +112,7 @@ function examplesOf(names: Names): Readonly<Record<string, readonly Example[]>> 
     "POST /skep/v1/restore": [{ body: BYTES, ...REFUSED, ...HEAVY }],
     "GET /skep/v1/scale/:id": [REFUSED],
     "GET /skep/v1/schedules/:id": [REFUSED],
+    "GET /skep/v1/services/:id/difference": [{ query: "to=999999", ...REFUSED }],
     "GET /skep/v1/stacks/:id/change": [{ query: "after=999999&ms=500" }],
     "GET /skep/v1/stacks/:id/difference": [{ query: "from=1&to=1" }],
     "GET /skep/v1/stacks/:id/difference/whole": [{ query: "from=1&to=1" }],

@@ -33,12 +33,12 @@ class Workers {
       "": "0..3",
       window: `${windowSeconds}s`,
       queue: queues,
-      "redis.url": "redis://queue",
       "redis.target": "2",
       ...more,
     });
     const flags = ["--replicas=0", "--network=jobs", "--stop-grace-period=40s", ...labels];
-    await this.world.create(name, ...flags, IMAGE, ...worker.split(" "));
+    const redis = "--env=REDIS_URL=redis://queue";
+    await this.world.create(name, ...flags, redis, IMAGE, ...worker.split(" "));
     await this.world.reports(name, { State: "asleep" });
   }
 
