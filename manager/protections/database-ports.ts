@@ -21,6 +21,7 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { type PortConfig, portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
 import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
 import type { Notice } from "../../shared/domain/verdict/problem.ts";
+import { HOUR_MS } from "../../shared/util/time-units.ts";
 import { bareAddress } from "../api/json.ts";
 import { ownedBy, type Scene, serviceSubject } from "../checks/finding.ts";
 import { namesOf } from "../checks/wording.ts";
@@ -160,13 +161,23 @@ export const DATABASE_PORT: ChangeRule = {
 /**
  * Names the databases' ports that answer everybody, although their specs don't say 0.0.0.0.
  * @notice open-database A database's port answers everybody, though it does not say `0.0.0.0`.
+ * @notice private-database The docker CLI's new port of a database answers only private addresses.
  */
-export function openDatabaseNotices({ tx }: Scene): readonly Notice[] {
+export function openDatabaseNotices({ tx, now }: Scene): readonly Notice[] {
   return [...tx.all("service")].flatMap((service) =>
     databasePortsOf(service.spec).flatMap((port) => {
       const { spec, owner } = service;
       const exception = isPrivatePort(service, spec, port) ? exceptionOf(tx, port) : undefined;
-      if (exception === "") return [];
+      const about = { services: [serviceSubject(service)], nodes: [], ...ownedBy([owner]) };
+      if (exception === "") {
+        // `docker stack deploy` prints no warning for a service that it creates.
+        const isOfDocker = service.files === undefined && stackOf(spec) !== "";
+        const text =
+          `${spec.Name} publishes ${portText(port)}, only to private addresses and the cluster's nodes. ` +
+          `For everybody, give the service the label ${labelBinding(spec, "0.0.0.0", [mappingOf(port)])}.`;
+        const isUntold = isOfDocker && now < service.meta.createdMs + HOUR_MS;
+        return isUntold ? { kind: "private-database", text, ...about } : [];
+      }
       const clients = exception
         ? `to private addresses${exception}`
         : "to everybody who reaches a node";
@@ -175,8 +186,7 @@ export function openDatabaseNotices({ tx }: Scene): readonly Notice[] {
         `${spec.Name} publishes ${portText(port)}, ${clients}. ` +
         `Publish it as ${local} for the nodes themselves, or as ${all} if you mean that. ` +
         `The docker CLI needs that entry in the label ${BIND_LABEL.name}.`;
-      const services = [serviceSubject(service)];
-      return { kind: "open-database", text, services, nodes: [], ...ownedBy([owner]) };
+      return { kind: "open-database", text, ...about };
     }),
   );
 }

@@ -105,8 +105,11 @@ async function boundPort(stage: Stage): Promise<void> {
 async function databasePort(stage: Stage): Promise<void> {
   const file = (port: string): string =>
     stage.project("cache", { services: { redis: serving("redis", { ports: [port] }, {}, 6379) } });
-  const { stdout, stderr } = await stackDeploy(stage, file("127.0.0.1:6379:6379"), "cache");
-  assert.match(stdout + stderr, /only to private addresses.*0\.0\.0\.0:6379:6379/);
+  await ok(stackDeploy(stage, file("127.0.0.1:6379:6379"), "cache"));
+  await eventually("the status names the private port", SOON_MS, async () => {
+    const status = (await stage.skep("status")).stdout.replace(/\s+/g, " ");
+    return /only to private addresses.*0\.0\.0\.0:6379:6379/.test(status);
+  });
   await expectLocal(stage, 6379);
   await ok(stage.skepIn(file("127.0.0.1:6379:6379"), "up"));
   await expectLocal(stage, 6379);
