@@ -72,7 +72,7 @@ test.each(["", "/skep/v1/plans/p1/docker"])(
 );
 
 test.each([
-  [{}, ["unasked", "unasked"]],
+  [{}, ["default", "default"]],
   [{ GuardedTags: ["new"], PullPolicies: { new: "never" } }, ["newest", "never"]],
 ])("with %j, the services wish for %j", async (fields, wishes) => {
   const { writes, sent } = await deploy("", { ...DEPLOY, ...fields }, [], { isOutdated: true });

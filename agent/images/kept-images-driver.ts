@@ -34,7 +34,7 @@ export async function settleKept(
   const { names, nodes } = options;
   const spec = specIn(write.document) ?? {};
   const image = imageOf(spec);
-  const { pull = isUnaskedDatabase(options, write) ? "unasked" : "newest" } = write;
+  const { pull = keepsByDefault(options, write) ? "default" : "newest" } = write;
   const isByName = write.pull === undefined || isResolvable(image);
   const newest = await names.settle(write);
   if (pull === "newest" || newest.isBuilt || image === "") return newest;
@@ -44,7 +44,7 @@ export async function settleKept(
   if (!kept) return pull === "never" ? withoutPull(options, write, newest) : newest;
   const found = imageOf(next);
   if (found === kept.image) return newest;
-  if (pull !== "unasked") return settleTo(options, write, kept);
+  if (pull !== "default") return settleTo(options, write, kept);
   const login = Buffer.from(await names.credentialsFor(write, image), "base64");
   if (isOwnByLogin(image, login)) return newest;
   const settled = await settleTo(options, write, kept);
@@ -63,7 +63,7 @@ export async function settleKept(
  * A client of Docker's API has no `pull_policy`, so only well-known databases keep their image. An
  * update asks for the newest if its client has read the spec, and so sends `Runtime` back.
  */
-function isUnaskedDatabase({ names }: KeptImagesOptions, write: ServiceWrite): boolean {
+function keepsByDefault({ names }: KeptImagesOptions, write: ServiceWrite): boolean {
   const { document, query, servicePath } = write;
   const spec = specIn(document) ?? {};
   const isEdit = spec.TaskTemplate?.Runtime !== undefined || query.get(RESOLVE_IMAGE) === "always";

@@ -61,7 +61,7 @@ test.each([
   ["mongo:8", { pull: "never", hasData: false, elsewhere: true }, "new"],
   ["mongo:8", { pull: "never", hasData: false, image: "mongo:8@ran", runs: "mongo:8@ran" }, "ran"],
 ])("a stack's deploy gives %s with %j the image %s", async (name, how, digest) => {
-  expect(await settle(name, { pull: "unasked", ...how })).toMatchObject({ digest });
+  expect(await settle(name, { pull: "default", ...how })).toMatchObject({ digest });
 });
 
 const fromFile = (name) => ({ image: `${name}@new`, Labels: { "com.docker.stack.image": name } });
@@ -79,7 +79,7 @@ test.each([
 });
 
 test("only a deploy without a policy hears of the newer image", async () => {
-  expect(await settle("mongo:8", { pull: "unasked" })).toMatchObject({
+  expect(await settle("mongo:8", { pull: "default" })).toMatchObject({
     isOutdated: true,
     warnings: [expect.stringMatching(/a newer mongo:8 exists.*--pull always/)],
   });

@@ -40,7 +40,7 @@ function clusterWith({ has = [], isInRegistry = true, runs = "", Mounts = [] }) 
     clock: { now: () => 0 },
     logger: silentLogger,
   });
-  const survey = (spec = specOf(), root = "", pull = "unasked") =>
+  const survey = (spec = specOf(), root = "", pull = "default") =>
     volumes.survey(
       {
         spec,

@@ -198,7 +198,7 @@ async function settleServices(
       const { Name: name = "" } = document;
       const serviceId = ids.get(name);
       const isGuarded = deploy.GuardedTags?.includes(name) ?? true;
-      const pull: PullWish = isGuarded ? policies.get(name) || "unasked" : "newest";
+      const pull: PullWish = isGuarded ? policies.get(name) || "default" : "newest";
       const write = {
         pull,
         document,

@@ -169,7 +169,7 @@ test.each([
   const deploy = () =>
     settle(caller, "shop", "mongo:8", {
       query: "resolveImage=always",
-      pull: "unasked",
+      pull: "default",
       servicePath,
     });
   const allowed = caller === JANE && { allowed: old };

@@ -35,7 +35,7 @@ export interface StartReport extends CommandStart {
 }
 
 /** What a deploy wants for a service whose tag may have moved. */
-export type PullWish = "newest" | "unasked" | "missing" | "never";
+export type PullWish = "newest" | "default" | "missing" | "never";
 
 export interface StackDeploy {
   readonly Spec: StackSpec;

@@ -31,7 +31,7 @@ const LIST = new Intl.ListFormat("en-GB");
 export function RollBack({ stack, path, versions: first, close }: RollBackProps): JSX.Element {
   // The form does not follow the cluster: it sends the rollback that it has shown.
   const [versions, setVersions] = useState(first);
-  // At first the leader chooses: it skips a version whose update has failed.
+  // Without a choice, the leader makes one: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
   // With `accept`, the check lists what asks as warnings. The form asks about them when it is sent.
   const asked =

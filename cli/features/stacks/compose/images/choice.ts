@@ -25,7 +25,7 @@ export interface ImageFacts {
  * | B | promoted, and the policy is not `always`     | the stored image | `missing`   |
  * | C | the same name; `--resolve-image` keeps it    | the stored image | `missing`   |
  * | D | a named build; the policy `build`, `always`  | the name         | `newest`    |
- * | E | no policy, or `--resolve-image always`       | the name         | `unasked`   |
+ * | E | no policy, or `--resolve-image always`       | the name         | `default`   |
  * | F | the same name                                | the stored image | `missing`   |
  * | G | a new service or a new name                  | the name         | its policy  |
  *
@@ -46,6 +46,6 @@ export function chooseImage({ build, stored, policy, resolve }: ImageFacts): {
   if (build === "named" || policy === "build" || policy === "always")
     return { image: "name", wish: "newest" };
   if (policy === "none" || resolve === "always")
-    return { image: "name", wish: keepsDigest ? "missing" : "unasked" };
+    return { image: "name", wish: keepsDigest ? "missing" : "default" };
   return stored === "other" ? { image: "name", wish: policy } : asItIs;
 }

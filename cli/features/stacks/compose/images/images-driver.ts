@@ -327,10 +327,10 @@ export function pullFields({
     const owner = group.find(({ Name }) => Name === ownerOfStep(spec)) ?? spec;
     const wish = wishes.get(owner.Name ?? "") ?? "newest";
     const isAsked = group.some(({ Name = "" }) => wishes.get(Name) === "newest");
-    if (wish === "newest" || (wish === "unasked" && isAsked)) return [];
+    if (wish === "newest" || (wish === "default" && isAsked)) return [];
     return { name: spec.Name ?? "", wish };
   });
-  const policies = guarded.flatMap(({ name, wish }) => (wish === "unasked" ? [] : [[name, wish]]));
+  const policies = guarded.flatMap(({ name, wish }) => (wish === "default" ? [] : [[name, wish]]));
   return {
     GuardedTags: guarded.map(({ name }) => name),
     PullPolicies: Object.fromEntries(policies),

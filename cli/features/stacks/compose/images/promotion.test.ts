@@ -26,7 +26,7 @@ test("each service, each user of a built image and each step gets the tested dig
   const names = ["web", "web-pre-start-1", "worker", "db"].map((key) => `shop_${key}`);
   const named = {
     services: names.map((name) => spec(name, "x")),
-    wishes: new Map(names.map((name) => [name, "unasked"])),
+    wishes: new Map(names.map((name) => [name, "default"])),
   };
   const promoted = withPromotedImages(project, named, FROM);
   const specs = withImagesOfOwners(project, promoted.services);
