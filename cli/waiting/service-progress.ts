@@ -5,7 +5,7 @@ import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { mayKeepReserve } from "../../shared/domain/specs/reserve.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
-import { writesData } from "../../shared/domain/specs/update-order.ts";
+import { writesLastingData } from "../../shared/domain/specs/update-order.ts";
 import { isOnLoopback } from "../../shared/domain/task-reasons/listening.ts";
 import type { ServiceFacts } from "../../shared/domain/verdict/facts.ts";
 import { describeGap, type NodeOf } from "../../shared/domain/verdict/replicas.ts";
@@ -245,7 +245,7 @@ function paused(input: Input): Judgement | undefined {
   if (reason?.kind === "more-errors") {
     const task = rollout.running[0] ?? service.tasks.findLast(({ isUpToDate }) => isUpToDate);
     const back =
-      hasOldTasks && !writesData(service.Spec)
+      hasOldTasks && !writesLastingData(service.Spec)
         ? ". The version before takes its requests back"
         : "";
     return { state: "failed", text: `its update is paused: ${reason.detail}${back}`, task };

@@ -6,7 +6,7 @@
 
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { mayLackRoom } from "../../shared/domain/specs/joint-start.ts";
-import { mayRunTwice, writesData } from "../../shared/domain/specs/update-order.ts";
+import { mayRunTwice, writesLastingData } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../volumes/home.ts";
 import type { Plan } from "./context.ts";
@@ -52,7 +52,7 @@ export function planRetreat(
   const replicas = [...view.slots.values()].map((slot) => replicaOf(plan, slot));
   const startsFirst =
     updateRulesOf(service, context).startFirst && mayRunTwice(spec) && !mayLackRoom(spec);
-  const hasData = writesData(spec) || writesData(service.spec);
+  const hasData = writesLastingData(spec) || writesLastingData(service.spec);
   let isOneAway = replicas.some(({ old }) => old.some((task) => task.status.state !== "running"));
   for (const { slot, old, fresh } of replicas) {
     if (fresh.length === 0 || plan.changed.has(slot.key) || !mayUpdate(slot.key)) continue;

@@ -31,7 +31,7 @@ export function asksToStartFirst({ UpdateConfig, RollbackConfig }: ServiceSpec):
 }
 
 /** True if the tasks may write to a volume or a folder that outlasts them. */
-export function writesData(spec: ServiceSpec): boolean {
+export function writesLastingData(spec: ServiceSpec): boolean {
   const { Mounts = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
   return Mounts.some(({ Source, ReadOnly }) => Boolean(Source) && ReadOnly !== true);
 }
@@ -41,7 +41,7 @@ export function mayRunTwice(spec: ServiceSpec): boolean {
   const { FromLabels } = spec.TaskTemplate?.ContainerSpec ?? {};
   const { Devices = [], Gpus = [], EngineOptions } = FromLabels ?? {};
   return (
-    !writesData(spec) &&
+    !writesLastingData(spec) &&
     !spec.EndpointSpec?.Ports?.some((port) => port.PublishMode === "host" && port.PublishedPort) &&
     Devices.length + Gpus.length === 0 &&
     EngineOptions === undefined &&
