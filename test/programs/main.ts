@@ -26,9 +26,10 @@ if (!names.includes(name)) {
 
 const [, about] = CATALOG[kind][name];
 const program = await load(kind, name);
-const { needs, nodeFlags = [], options } = program;
+const { needs, nodeFlags = [], method, options } = program;
+const summary = `npm run ${kind} -- ${name} [options]\n${name} ${about}.`;
 const { noBuild } = readOptions(
-  `npm run ${kind} -- ${name} [options]\n${name} ${about}.`,
+  method === undefined ? summary : `${summary}\n\n${method.trim()}`,
   { ...options, noBuild: flag("uses the build that is there") },
   args,
 );

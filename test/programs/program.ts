@@ -12,6 +12,8 @@ export interface Program<O extends Options = Options> {
   readonly nodeFlags?: readonly string[];
   /** The files of vitest that it runs in their long form. `long-tests` runs all others. */
   readonly testFiles?: readonly string[];
+  /** What a benchmark sets up and how it measures, as plain text. `--help` prints it. */
+  readonly method?: string;
   readonly options: O;
   /** It fails by throwing, or by `Run.fault`. */
   run(options: Values<O>, run: Run): Promise<void>;
