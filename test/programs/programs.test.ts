@@ -24,6 +24,11 @@ describe("the catalog", () => {
     },
   );
 
+  test.each(Object.keys(CATALOG.bench))("the benchmark %s describes its method", async (name) => {
+    const { method = "" } = await load("bench", name);
+    expect(method.trim()).not.toBe("");
+  });
+
   test("has every scenario and benchmark", () => {
     const declared = projectFiles(ROOT).filter((file) =>
       /^test\/(bench\/.*\/bench|(features|core|conformance)\/.*scenario|sim\/.*-scenario)\.ts$/.test(

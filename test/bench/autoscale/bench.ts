@@ -1,7 +1,4 @@
-/**
- * Measures the time from a step in load to enough replicas, and a wake-up beside the engine's own
- * start of the same container. A simulation adds what each kind of program costs under each load.
- */
+/** Measures how soon autoscaling reacts, and what it costs for each kind of program. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
@@ -13,6 +10,20 @@ import { SITE_IMAGE } from "../../lib/site/image.ts";
 import { Visitor } from "../../lib/site/visitor.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
+
+const METHOD = `
+One host is manager, edge and worker, and the service is a small site in Node.js. For a step in
+load, a site with one replica gets at once the load for all: ten open requests for each, or requests
+that keep it computing. The clock runs until all replicas are wanted, and until they run. It
+includes the 2 s for which Skep waits so that a spike starts no tasks.
+
+A wake-up lasts from an HTTPS request to a site at zero until its answer. In turns with that, the
+engine alone creates and starts the same image on a bridge, and a client asks until it answers.
+
+The simulation plays each kind of program under each load on virtual time, in a cluster that is
+sometimes full. It prints the replica-seconds beyond the need, and the seconds for which fewer tasks
+served than the load needed, as means of the seeds. --wakes 0 --rounds 0 runs only the simulation.
+`;
 
 const OPTIONS = {
   rounds: whole("steps in load for each signal", 3, 0),
@@ -152,6 +163,7 @@ async function simulations({ seeds }: Settings): Promise<void> {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: OPTIONS,
   async run(settings, run) {
     if (settings.seeds > 0) await simulations(settings);

@@ -29,6 +29,23 @@ import { createNetworks } from "./networks.ts";
 import * as phases from "./phases.ts";
 import { printProfile } from "./profile.ts";
 
+const METHOD = `
+Real managers and agents with fake runtimes run on loopback. The agents join, and open their standby
+connections to the followers. Then ten services give each agent ten tasks at once: the burst. The
+clock stops when the leader acknowledges that the last RUNNING is committed. Meanwhile a service of
+one task is created every 200 ms, for an agent that has a process to itself. 100 more follow one at
+a time on the quiet cluster. Then all tasks are listed, an agent is killed, the leader is stopped,
+and all managers restart without their agents.
+
+A pause is the longest delay of a process's event loop, with its waits for a processor. With many
+thousands of agents, their processes take as much CPU time as the leader. Most of a join's cost is
+its two TLS handshakes, so it depends on the curve that the system's OpenSSL configuration prefers.
+
+With --networks, each service has 20 replicas and an overlay of its own, every tenth has a route,
+and three agents are edges. The agents acknowledge and count their networks' rows, but program no
+kernel. A task waits until its host is on its networks.
+`;
+
 const TASKS_AN_AGENT = 10;
 const SERVICES = 10;
 const REPLICAS_WITH_NETWORKS = 20;
@@ -169,6 +186,7 @@ async function compare(agents: number, settings: Settings): Promise<void> {
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: OPTIONS,
   run(settings) {
     if ((settings.networks || settings.compare) && settings.beside !== undefined) {

@@ -9,6 +9,14 @@ import { declare, type Run } from "../../programs/program.ts";
 import { TRACING } from "../up/project.ts";
 import { writeProject } from "./project.ts";
 
+const METHOD = `
+Each command runs once from a laptop, over ssh without a delay, against a manager and a worker with
+stock Debian. For each unit of its size, a project has one web server, and 50 MB in 100 files in its
+one volume. All services are built from one Dockerfile, and have health checks with Docker's default
+interval of 30 s. Backups go to S3 on the laptop. skep setup gets machines that already have Docker.
+A deploy's time includes the 5 s for which Skep watches new tasks.
+`;
+
 /** Puts the time of day before each line, as the nodes' logs have it. */
 const STAMP = `while IFS= read -r line; do echo "$EPOCHREALTIME $line"; done`;
 
@@ -92,6 +100,7 @@ async function printLogs({ machines }: Machines): Promise<void> {
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     sizes: wholes("web servers and 50 MB of data for a project, and machines for setup", [1, 10]),
     only: some("the parts", ["project", "setup"]),

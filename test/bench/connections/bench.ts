@@ -15,6 +15,13 @@ import { declare } from "../../programs/program.ts";
 import { usageOf } from "../cluster/process-usage.ts";
 import type { ServerStart } from "./server.ts";
 
+const METHOD = `
+This process opens idle connections with mutual TLS, ten at a time and each with a certificate of
+its own: first to Node's own HTTP/2 server, and then to Skep's gRPC server. The figures are the
+server's CPU time and the growth of its RSS. The CPU time depends on the curve that the system's
+OpenSSL configuration prefers; OPENSSL_CONF=/dev/null gives OpenSSL's defaults.
+`;
+
 const AT_ONCE = 10;
 
 async function open(
@@ -52,6 +59,7 @@ async function measure(kind: ServerStart["kind"], root, pairs: readonly KeyPair[
 }
 
 export const program = declare({
+  method: METHOD,
   options: {
     connections: whole("how many are opened", 2_000),
   },

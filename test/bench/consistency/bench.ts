@@ -9,6 +9,12 @@ import { task } from "../../lib/objects.ts";
 import { whole } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 
+const METHOD = `
+One store without Raft hashes its tasks four times: as after a start, all again as for skep raft
+check, without a change, and after 100 new tasks. The pause is the longest turn of the event loop,
+with garbage collection. Both figures are CPU time, so other programs on the machine do not count.
+`;
+
 type Manager = ReturnType<typeof storeForTest> & { readonly cache: RangeCache };
 
 async function addTasks({ store }: Manager, rng: Rng, count: number): Promise<void> {
@@ -60,6 +66,7 @@ async function measure(
 }
 
 export const program = declare({
+  method: METHOD,
   options: {
     tasks: whole("how many tasks the state has", 100_000),
   },

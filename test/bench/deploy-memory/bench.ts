@@ -1,7 +1,4 @@
-/**
- * Deploys stacks to one real node, over and over, and prints the heaps of its manager and its skepd.
- * Half of the deploys update a stack. The others create one with new names, which is then removed.
- */
+/** Deploys stacks to one real node, over and over, and prints the heaps of its manager and its skepd. */
 import { copyFileSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { formSwarm, TestCluster, type TestNode } from "../../lib/cluster.ts";
@@ -12,6 +9,15 @@ import { flag, optional, whole } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare, type Run } from "../../programs/program.ts";
 import { memoryOf, mib, PROBE } from "../task-memory/heaps.ts";
+
+const METHOD = `
+One real node gets stack deploys, twenty at a time. Half of them update a stack. The others create a
+stack with new names, which is then removed. The history of tasks and the kept logs are set small.
+At ten points, the benchmark prints each thread's heap after a garbage collection, and the RSS.
+
+A new manager grows until its bounded lists are full: its live thread, for example, until the
+timeline has 20,000 events. Heap snapshots enlarge the processes.
+`;
 
 const WAIT_MS = 120_000;
 const DEPLOYS_A_ROUND = 20;
@@ -87,6 +93,7 @@ async function startNode(hasEngine: boolean, run: Run): Promise<TestNode> {
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     deploys: whole("how many deploys", 10_000, DEPLOYS_A_ROUND),
     containers: flag("runs containers with networks, ports and sites instead of processes"),

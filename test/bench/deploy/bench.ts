@@ -8,6 +8,20 @@ import { TRACING } from "../up/project.ts";
 import type { Timed } from "./desk.ts";
 import { type Site, TOOLS } from "./tools.ts";
 
+const METHOD = `
+Each round edits a line of a site, and deploys it from a laptop. ssh passes through a relay that
+delays it, and each tool has a shared connection that is open already. The site has three replicas,
+a health check every 30 s, a server that ends on SIGTERM, and a base image that the engines have.
+All other settings are each tool's defaults. A visitor asks each address ten times a second, until
+it gets only the edited line. The figures are medians of the rounds.
+
+- skep, and the last release: skep up, on three hosts with a published port.
+- start-first: the same with that order of updates, which is the default of a site with routes.
+- compose: docker compose up --detach --build --wait, on one host with a port for each replica.
+- swarm: docker compose build, a push to a registry, and docker stack deploy --detach=false. Each of
+  three hosts publishes its replica's port, because Swarm's routing mesh needs IPVS.
+`;
+
 const SERVES = "an edited line, until all replicas serve it (s)";
 const UNCHANGED = "nothing has changed (s)";
 const ENDS = "until its command ends (s)";
@@ -74,6 +88,7 @@ function report(results: ReadonlyMap<string, readonly Figures[]>): string {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {
     tools: some("what deploys, each on hosts of its own", Object.keys(TOOLS)),
     rounds: whole("how often each command runs", 3),

@@ -1,7 +1,4 @@
-/**
- * Creates 20 replicas, scales them to 40, updates and removes them: with direct requests to Docker
- * 28, through Skep, through Docker's own swarm mode, and through Nomad. The sides take turns.
- */
+/** Times containers on one engine: with direct requests, and through Skep, Docker Swarm and Nomad. */
 
 import { table } from "../../../cli/base/output.ts";
 import { startNomad } from "../../lib/hosts/nomad.ts";
@@ -21,6 +18,16 @@ import {
   type Steps,
   serviceSteps,
 } from "./steps.ts";
+
+const METHOD = `
+Each side creates 20 replicas, scales them to 40, updates them ten at a time and removes them, on
+Docker 28. The engine alone gets direct requests, eight at a time. The others get a command of
+their own CLI, and a step ends when their API reports it as done. The benchmark counts the running
+containers after each step. The sides take turns, and a ratio is the median of the rounds' ratios.
+
+Nomad comes from conda-forge, and collects no logs here. It removes a container as soon as that has
+stopped, so its update includes 40 removals, and its last step has 40 instead of 80.
+`;
 
 const SIDES = ["engine", "skep", "swarm", "nomad"] as const;
 type Side = (typeof SIDES)[number];
@@ -125,6 +132,7 @@ function print(all: readonly Round[], sides: readonly Side[]): void {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {
     rounds: whole("how often each side runs", 3),
     only: some("the sides", SIDES),

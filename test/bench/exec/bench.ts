@@ -1,7 +1,4 @@
-/**
- * Measures `docker exec -i` from a manager into a task on a worker, and out of it, in turns with
- * the same command at the worker's engine. Then it watches the memory of Skep's programs.
- */
+/** Measures a stream through `docker exec` from another node, beside the task's own engine. */
 
 import { join } from "node:path";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
@@ -11,6 +8,15 @@ import { flag, type Values, whole } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { type Client, Payload, type Transfer } from "./transfers.ts";
+
+const METHOD = `
+docker exec -i sends a stream from a manager into a task on a worker, and out of it. In turns with
+that, the same command goes to the worker's engine. The far end hashes the bytes, or only counts
+them. A ratio is the median of the rounds' ratios. Through Skep, a byte also passes both skepds.
+
+Then the benchmark watches the anonymous memory of Skep's programs, also with a stream of ten times
+the size, and with a reader that stalls for 3 s.
+`;
 
 const OPTIONS = {
   mb: whole("the size of a stream", 500),
@@ -144,6 +150,7 @@ async function watchMemory(bench: Bench, atRest: readonly number[], mb: number):
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: OPTIONS,
   async run(settings, run) {
     const hosts = run.keep(await startHosts({ count: 2 }));

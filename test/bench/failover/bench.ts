@@ -1,13 +1,20 @@
-/**
- * A kill is SIGKILL, a stop is what `systemctl stop` does. A cut (needs root) removes the leader's
- * network, so no refused connection reveals the loss.
- */
+/** Measures how long three managers accept no write after losing their leader. */
 
 import { ChaosNetwork } from "../../core/chaos/network-driver.ts";
 import { whole } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 import { type BenchCluster, type BenchManager, startCluster, until } from "../raft/cluster.ts";
 import { quantile } from "../raft/quantile.ts";
+
+const METHOD = `
+Three processes run the managers' Raft with fsync, each in a network namespace of its own. The
+leader is lost at a random moment between two heartbeats, and the clock runs until another member
+has accepted a write. The cluster is whole again before the next loss.
+
+A kill is SIGKILL. A cut removes the leader's network, so no refused connection reveals the loss; it
+needs root. A stop is what systemctl stop does, and its figure is a steady writer's longest gap.
+With 100 losses or fewer, the p99 is the longest time.
+`;
 
 const FLOW_MS = 500;
 
@@ -83,6 +90,7 @@ async function repeat(what: string, times: number, once: () => Promise<number>):
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: {
     kills: whole("how often the leader is killed", 100, 0),
     cuts: whole("how often it is cut off", 100, 0),

@@ -7,6 +7,12 @@ import { commitOf, RELEASES } from "../../lib/release.ts";
 import { declare, type Run } from "../../programs/program.ts";
 import { BESIDE_OPTIONS, type Figure, runBeside, THIS_BUILD, type Turn } from "../beside.ts";
 
+const METHOD = `
+The benchmark clones the checkout's last commit, and gives it an empty cache for npm, so the time of
+npm install depends on the way to the registry. npm start has processes as replicas, and is done
+when the example service answers. npm test runs without the slow files and the simulations.
+`;
+
 const TIMEOUT_MS = 1_800_000;
 
 /** Returns all that the command has printed. */
@@ -57,6 +63,7 @@ async function measure({ build, print }: Turn, run: Run, noTest: boolean): Promi
 }
 
 export const program = declare({
+  method: METHOD,
   options: { ...BESIDE_OPTIONS, noTest: flag("leaves `npm test` out") },
   run: (options, run) => runBeside(options, (turn) => measure(turn, run, options.noTest)),
 });

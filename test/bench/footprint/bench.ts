@@ -1,7 +1,4 @@
-/**
- * Measures the CPU time and memory of a manager and a worker at rest, under Skep, its last release,
- * Docker Swarm and Nomad in turns. Each starts once, settles, and is then measured for some rounds.
- */
+/** Measures the CPU time and memory of nodes at rest, under Skep, Docker Swarm and Nomad. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,6 +12,21 @@ import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { deployOnNomad } from "./nomad.ts";
+
+const METHOD = `
+A manager and a worker each run idle web servers, on an overlay network with a published port. One
+system after the other starts, settles, and is measured. The figures are medians of the windows.
+
+CPU is the time of all of a host's processes and of their children that have exited: skepd, its
+manager and helpers, dockerd and containerd. Containers and their shims don't count, since every
+system has the same. The kernel counts in steps of 10 ms, so short windows give rough ratios.
+PSS counts a shared page in part. All hosts here share the programs' text, so a real host has more.
+Anonymous memory leaves that text out.
+
+Nomad comes from conda-forge, and runs without its update check, Consul and the clouds'
+fingerprints. It has no overlay, so each task publishes a port of its own host. Without IPVS in the
+kernel, Swarm's published port does not answer, but its tasks run.
+`;
 
 const SYSTEMS = ["skep", LAST_RELEASE, "swarm", "nomad"] as const;
 type System = (typeof SYSTEMS)[number];
@@ -204,6 +216,7 @@ function printAll(results: ReadonlyMap<System, Rounds>, { managers, processes }:
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: OPTIONS,
   async run(settings) {
     // Nomad's side has one server.

@@ -1,6 +1,4 @@
-/**
- * Measures heartbeat gaps and elections on three managers under load; there must be no elections.
- */
+/** Measures heartbeat gaps and elections on three managers under load. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,6 +11,15 @@ import { besiege, Crowd } from "./crowd.ts";
 import { detailsOf, type Seen, seenIn, TIMEOUT_MS } from "./gaps.ts";
 import { openPages } from "./live-pages.ts";
 import { hangWatchers } from "./slow-watchers.ts";
+
+const METHOD = `
+Three managers with fsync get one load after the other: many tasks to schedule, a large snapshot on
+all three, watchers that read nothing, pages that follow the live state, 1,000 connections without
+a certificate, and agents that reconnect three times while service logs are read.
+
+The figure is the longest gap between two messages of the leader, as the followers see it. A
+heartbeat is due every 100 ms, and a gap of 500 ms can start an election. There should be none.
+`;
 
 const OPTIONS = {
   tasks: whole("tasks that are scheduled at once", 100_000),
@@ -152,6 +159,7 @@ async function crowded(
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: OPTIONS,
   async run(settings) {
     console.log("three managers, fsync on; gaps as the followers see them");

@@ -1,6 +1,4 @@
-/**
- * Measures Skep's edge beside a hand-configured HAProxy and Traefik on one real host (needs root).
- */
+/** Measures Skep's edge beside a hand-configured HAProxy and Traefik on one real host. */
 
 import { appendFileSync } from "node:fs";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
@@ -17,6 +15,24 @@ import { median } from "../raft/quantile.ts";
 import { removeRules, withAllRules } from "./all-rules.ts";
 import * as proxies from "./proxies.ts";
 import { compareUploads } from "./uploads.ts";
+
+const METHOD = `
+One host has three proxies in front of the same task: Skep's edge, an HAProxy with a minimal
+configuration, and Traefik with its file provider. wrk asks each in turn for answers of 100 bytes,
+over 32 kept TLS connections with HTTP/1.1. CPU time and memory are those of the proxy's own
+processes, without skepd. A ratio is the median of the rounds' ratios.
+
+For a new route, a client asks every 10 ms from the service's creation. An answer of Skep counts
+only with the host's certificate from the local CA. The other two get their new configuration at
+that moment, keep their one certificate, and reach the task through a published port. All of this is
+repeated with many routes. Under Skep, each is a service with a certificate of its own.
+
+With all rules on, the site has a trusted proxy, an allow list, a password, a rate limit, a sticky
+cookie and a stripped path. The HAProxy beside it has the same rules, written for that one site.
+
+An upload opens a new connection to an edge with the oldest or the newest HAProxy. A relay delays
+each direction by 25 ms and has no limit of its own, so HTTP/1.1 pays nothing for TCP's slow start.
+`;
 
 const OPTIONS = {
   rounds: whole("rounds of load", 7),
@@ -186,6 +202,7 @@ async function taskAddress(host: Host): Promise<string> {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: OPTIONS,
   async run(settings, run) {
     const { rounds, seconds, starts, routes, release } = settings;

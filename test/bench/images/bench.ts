@@ -1,7 +1,4 @@
-/**
- * Measures the time until a new image, which only one engine has, runs on three hosts: with
- * `docker service create`, and in turns with a push to a registry and `docker run` on each host.
- */
+/** Measures the time until a new image, which only one engine has, runs on three hosts. */
 
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
@@ -15,6 +12,14 @@ import { usageOf } from "../cluster/process-usage.ts";
 import { median } from "../raft/quantile.ts";
 import { CONTENTS, layOutLayers, MB, makeImage } from "./content.ts";
 import { type HostCost, watchCost } from "./cost.ts";
+
+const METHOD = `
+One of three hosts gets a new image in each round, and the clock runs until its container has
+started on all three. Skep's side is docker service create. The other side is docker push to
+Debian's docker-registry, and then docker run on the three hosts at once. Each host has a server of
+that registry on loopback, so that side needs neither TLS nor the network. The sides take turns,
+and the benchmark checks that every host runs the new image.
+`;
 
 const SIDES = ["skep", "registry"] as const;
 type Side = (typeof SIDES)[number];
@@ -142,6 +147,7 @@ function print(hosts: Hosts, side: Side, all: readonly Round[]): void {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {
     mb: whole("the image's size", 150),
     rounds: whole("how many images each side gets", 5),

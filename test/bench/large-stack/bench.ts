@@ -14,6 +14,17 @@ import { createNetworks } from "../cluster/networks.ts";
 import { joinNodes } from "../cluster/phases.ts";
 import { printProfile } from "../cluster/profile.ts";
 
+const METHOD = `
+Each size gets a new cluster of one real manager, and agents with fake runtimes. Of ten services,
+five have a volume, three of those have backups, one has a folder, one is a site, and one publishes
+a port. The benchmark makes each command's requests itself, so the figures leave out skep, Compose
+and skepd. The fake agents make no backups, and answer no questions about volumes.
+
+The figures are the CPU time of all the manager's threads. Those of status, why and /metrics are
+means of ten. A pause is counted in the main thread's CPU time, so it lasts longer on a busy
+machine. The smaller stack also pays for compiling the code, which lowers the ratios.
+`;
+
 const BOUND_MS = 300_000;
 /** The kernel counts CPU time in steps of 10 ms, so a quick request is repeated. */
 const REPEATS = 10;
@@ -100,6 +111,7 @@ async function measureNewCluster(
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: {
     services: wholes("the sizes of the stack", [50, 500]),
     agents: whole("how many nodes run its tasks", 5, 3),

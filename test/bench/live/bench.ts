@@ -23,6 +23,13 @@ import { node, service, task } from "../../lib/objects.ts";
 import { type Values, whole } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 
+const METHOD = `
+A store without Raft changes its tasks, ten in a write: at the given rate, which leaves the caches
+cold, and at full speed. The cost of a change is the main thread's CPU time with the live state,
+less that without it. Then ten minutes of changes go into the history on virtual time. The benchmark
+prints its bytes for a change, whole states included, and how long it takes to find a past state.
+`;
+
 const OPTIONS = {
   nodes: whole("how many nodes", 1_000),
   tasks: whole("how many tasks", 20_000),
@@ -167,6 +174,7 @@ async function measureHistory(folder: string, settings: Settings): Promise<void>
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: OPTIONS,
   async run(settings, run) {
     const folder = run.folder();

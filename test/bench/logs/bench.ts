@@ -1,7 +1,4 @@
-/**
- * Times `skep logs --grep` over the kept logs of two nodes, in turns with `zgrep` on both nodes at
- * once. zgrep reads the same compressed bytes, as one file on each node.
- */
+/** Times `skep logs --grep` over the kept logs of two nodes, beside `zgrep`. */
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
@@ -9,6 +6,13 @@ import { whole } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
+
+const METHOD = `
+Jobs on two nodes print a web server's log, and are removed. skep logs --grep is then timed from its
+start to its exit, in turns with zgrep -E on both nodes at once. zgrep reads the same compressed
+bytes, as one file on each node. Both must find the same number of lines. A ratio is the median of
+the rounds' ratios.
+`;
 
 const AIM = 1.5;
 const TASK_MB = 20;
@@ -73,6 +77,7 @@ async function timed(search: () => Promise<string>) {
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     mb: whole("the size of all logs, before compression", 1000),
     rounds: whole("how often each search runs", 3),

@@ -9,6 +9,13 @@ import { flag, whole, wholes } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 
+const METHOD = `
+One host runs more and more containers with published ports. At each number, one more published
+service, on an overlay of its own, is created, updated and removed. The benchmark counts the runs
+of nft in containers, which should not depend on the other containers. The CPU time is that of
+skepd and the programs that it starts, with all that they do for the other containers meanwhile.
+`;
+
 /** The ingress network has 254 addresses, and each service takes one too. */
 const REPLICAS = 10;
 const PORT = 8000;
@@ -55,6 +62,7 @@ function specOf(Name: string, network: string, port: number, Replicas: number, H
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     containers: wholes("the numbers of other containers, rising, up to 220", [20, 200]),
     rounds: whole("how often the service changes", 5),

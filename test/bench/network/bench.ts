@@ -1,7 +1,4 @@
-/**
- * Measures the cost of virtual addresses, published ports and health checks on real hosts with
- * engines (needs root).
- */
+/** Measures the cost of virtual addresses, published ports and health checks on real hosts. */
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -15,6 +12,18 @@ import { declare } from "../../programs/program.ts";
 import { BESIDE_OPTIONS, type Figure, runBeside, type Turn } from "../beside.ts";
 import { median, quantile } from "../raft/quantile.ts";
 import { publishMany } from "./many-ports.ts";
+
+const METHOD = `
+Two hosts are network namespaces, each with an engine and a skepd. wrk runs on one and the server on
+the other, and "direct" is the container's own address. Each round measures both paths, so that
+other work slows both, and a ratio is the median of the rounds' ratios. Throughput is for bodies of
+64 KiB on 8 connections, and latency for small bodies on one.
+
+Then more and more ports are published, at most 1,000 by a service, with an image that both engines
+have. At each number, a round opens 100 connections through the other node. Before and after that,
+a task starts while a client asks the other node every 2 ms. Its time runs from the engine's event
+"healthy" to the first answer.
+`;
 
 const OPTIONS = {
   rounds: whole("rounds of each measurement", 11),
@@ -272,6 +281,7 @@ async function measureBuild(turn: Turn, settings: Settings): Promise<readonly Fi
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: OPTIONS,
   run: (settings) => runBeside(settings, (turn) => measureBuild(turn, settings)),
 });

@@ -1,13 +1,16 @@
-/**
- * Prints how many frames a second the map draws while tasks change, in a browser without a GPU, and
- * what a frame costs the page's thread.
- */
+/** Measures how many frames a second the map draws while tasks change. */
 
 import type { CDPSession, Page } from "playwright-core";
 import { whole } from "../../lib/options.ts";
 import { openBrowser } from "../../lib/page/browser.ts";
 import { FakePage } from "../../lib/page/fake-cluster-server.ts";
 import { declare } from "../../programs/program.ts";
+
+const METHOD = `
+Chromium, without a graphics card, shows the map of a fake cluster in a window of 1440 by 900. Its
+server runs on the same machine. The benchmark counts the frames at rest, and while it scrolls
+through the whole map. A frame's cost is the CPU time of the page's thread.
+`;
 
 /** Resolves with the times between frames. */
 const frames = (seconds: number): string => `new Promise((resolve) => {
@@ -58,6 +61,7 @@ async function measure(
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: {
     nodes: whole("how many nodes", 1_000),
     tasks: whole("how many tasks", 20_000),

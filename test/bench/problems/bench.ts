@@ -14,6 +14,13 @@ import { node, service, task } from "../../lib/objects.ts";
 import { type Values, whole } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 
+const METHOD = `
+The leader's checks for problems run on a store without Raft, with a pass for each second of virtual
+time: as after an election, at rest, while 10,000 tasks of one service start, and while all nodes go
+down. The figures are the CPU time of the process. A turn is the part of a pass during which other
+work has to wait.
+`;
+
 const OPTIONS = {
   nodes: whole("how many nodes", 1_000),
   tasks: whole("how many tasks", 100_000),
@@ -128,6 +135,7 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
 }
 
 export const program = declare({
+  method: METHOD,
   options: OPTIONS,
   run: measureAll,
 });

@@ -1,15 +1,22 @@
-/**
- * Compares durable writes through Skep's API with those through etcd's. The clusters take turns.
- *
- * This process is the client of both APIs. A third cluster has only Skep's Raft, with the writers in
- * its leader's process. That is less work than etcd does, so it gets no ratio.
- */
+/** Compares durable writes through Skep's API with those through etcd's. */
 import { flag, type Values, whole, wholes } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 import { type BenchCluster, startCluster } from "./cluster.ts";
 import { type Etcd, startEtcd } from "./etcd.ts";
 import { median, quantile } from "./quantile.ts";
 import { type SkepApi, startSkepApi } from "./skep-api.ts";
+
+const METHOD = `
+Three clusters take turns, and all sync to the same disk. This process is the client of both APIs,
+and checks at the end that each has every write that it acknowledged.
+
+- Skep gets POST /configs/create with a new name, as from docker config create, over kept HTTP
+  connections to the socket of the leader's skepd. The manager validates the JSON, checks that the
+  name is free, and commits the config. Its members speak TLS with each other.
+- Debian's etcd gets a Put of a new key, over one gRPC connection to the leader. It has no TLS.
+- Skep's Raft alone has its writers in the leader's process, and no store. That is less work than
+  etcd does, so it gets no ratio.
+`;
 
 const OPTIONS = {
   managers: wholes("the sizes of the clusters", [1, 3]),
@@ -144,6 +151,7 @@ function printHead({ bytes, rounds, seconds }: Settings): void {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: OPTIONS,
   async run(settings, run) {
     run.atEnd(stopAll);

@@ -1,4 +1,4 @@
-/** Times what the end-to-end tests only see happen. The tasks are processes. */
+/** Times what the end-to-end tests only see happen. */
 import { once } from "node:events";
 import { setTimeout as pause } from "node:timers/promises";
 import { nodeCaService } from "../../../proto/gen/services.ts";
@@ -9,6 +9,13 @@ import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { dialAs, stolenIdentity } from "../../security/attacker.ts";
 import { whileAttacked } from "../../security/steady.ts";
+
+const METHOD = `
+One manager and two workers run processes as tasks. Each of these is timed once: a new service until
+the page has it, a removed token until its stream ends, the slowest connection and write amid 150
+stalled handshakes a second, a killed worker until its tasks run elsewhere, and swarm leave while a
+service crashes.
+`;
 
 const PAGE_PORT = 8443;
 const BOUND_MS = 30_000;
@@ -98,6 +105,7 @@ async function leave(manager: TestNode, worker: TestNode): Promise<void> {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {},
   async run(_options, run) {
     const cluster = await TestCluster.start({

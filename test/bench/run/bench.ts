@@ -7,11 +7,19 @@ import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { TRACING } from "../up/project.ts";
 
+const METHOD = `
+skep run and docker compose run --rm get the same file and commands, in turns. Skep's run is on a
+worker, and Compose's on the client's own engine. The clock runs from the command's start to its
+exit, and starts only when the last run's container is gone. A ratio is the median of the rounds'
+ratios.
+`;
+
 const AIM = 1.5;
 const WAIT_MS = 60_000;
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     rounds: whole("how often each command runs", 7),
     mb: whole("the size of a stream", 200),

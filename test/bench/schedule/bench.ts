@@ -1,7 +1,4 @@
-/**
- * The scheduler places M single-task services on N nodes, without consensus. SwarmKit's scheduler
- * benchmark has the same workload.
- */
+/** Measures how fast the scheduler alone places tasks. */
 
 import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { LoopbackConsensus } from "../../../manager/raft/host/loopback-consensus.ts";
@@ -13,6 +10,13 @@ import { node, revision, service, task } from "../../lib/objects.ts";
 import { flag, optional, whole, wholeFrom } from "../../lib/options.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
+
+const METHOD = `
+The workload is that of SwarmKit's own scheduler benchmark: each task is a service of its own. The
+scheduler has the real store, without Raft. The clock runs from the scheduler's start until every
+task has a node. One unmeasured round comes first. --full-gc also discards V8's compiled code, as a
+long idle time may.
+`;
 
 interface Case {
   readonly nodes: number;
@@ -125,6 +129,7 @@ async function measureRounds(which: Case, rounds: number): Promise<void> {
 
 export const program = declare({
   nodeFlags: ["--expose-gc", "--max-semi-space-size=64"],
+  method: METHOD,
   options: {
     nodes: optional("measures one size, instead of three usual ones", "N", wholeFrom(1)),
     tasks: optional("likewise", "N", wholeFrom(1)),

@@ -11,6 +11,12 @@ import { Quickstart } from "../../lib/quickstart.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 
+const METHOD = `
+Two hosts each have Docker and skepd. In turns, both daemons get the same commands of the docker
+CLI, and are stopped and started. npm start is timed without its build. It makes 3 managers and 2
+workers, and is done when the example service answers. The figures are medians of the rounds.
+`;
+
 const SKEP = fileURLToPath(new URL("../../../cli/bin/skep.js", import.meta.url));
 
 type Times = Map<string, number[]>;
@@ -98,6 +104,7 @@ function print(name: string, skep: readonly number[], docker?: readonly number[]
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {
     rounds: whole("how often each is started", 5),
     noLocal: flag("leaves `npm start` out"),

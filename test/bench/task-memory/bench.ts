@@ -1,7 +1,4 @@
-/**
- * Measures what a task costs the leader, while it runs and with its history. The limit on a
- * cluster's tasks follows from these figures (manager/task-limit/limit.ts).
- */
+/** Measures what a task costs the leader, while it runs and with its history. */
 
 import { join } from "node:path";
 import { whole } from "../../lib/options.ts";
@@ -11,6 +8,15 @@ import { ALONE } from "../beside.ts";
 import { BenchCluster } from "../cluster/bench-cluster.ts";
 import { joinTokens, startManagers } from "../cluster/managers.ts";
 import { memoryOf, mib, PROBE } from "./heaps.ts";
+
+const METHOD = `
+One real manager and agents with fake runtimes run one service on one overlay network. The service
+is restarted until each replica has five tasks, which is Docker's default history. After each start,
+the manager collects its garbage. The figures are its growth for each replica. The heap is the main
+thread's. The process includes the other threads, and memory that it has not given back.
+
+The limit on a cluster's tasks follows from the last line (manager/task-limit/limit.ts).
+`;
 
 /** Docker's default: a slot keeps its task and four that have ended. */
 const HISTORY = 5;
@@ -44,6 +50,7 @@ async function measure(cluster: BenchCluster, memoryFile: string, tasks: number)
 
 export const program = declare({
   needs: "build",
+  method: METHOD,
   options: {
     tasks: whole("how many tasks", 10_000),
     agents: whole("how many agents", 50, 2),

@@ -6,6 +6,17 @@ import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { Project, type Timed, TRACING } from "./project.ts";
 
+const METHOD = `
+skep up and docker compose up -d --wait get the same four services on one host, in turns and without
+a registry. A round changes nothing, a variable of the web server, or a source file of its image,
+and checks that the site shows the change. That server has one replica and no health check. Compose
+gets --build where the project has a build, since skep up follows its sources.
+
+After a change, skep up watches the new task for 5 s. The ratio leaves those out, and "it serves" is
+the time until Skep names the address that answers. docker service ls asks the same skepd as skep
+status, with Debian's docker CLI and with conda-forge's, which starts faster.
+`;
+
 const WATCH_SECONDS = 5;
 const UP_AIM = 1.3;
 const STATUS_AIM = 2;
@@ -52,6 +63,7 @@ function lineOf({ title, aim, change }: Row, pairs: readonly Pair[]): string {
 
 export const program = declare({
   needs: "hosts",
+  method: METHOD,
   options: {
     rounds: whole("how often each command runs", 7),
     trace: flag("runs each of Skep's commands once more, and prints its requests"),

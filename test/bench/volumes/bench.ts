@@ -12,6 +12,16 @@ import { eventually } from "../../lib/wait.ts";
 import { declare, type Run } from "../../programs/program.ts";
 import { UsageWatch } from "./usage.ts";
 
+const METHOD = `
+A manager relays a volume of random data from one worker to another, while its task rewrites 1 % of
+the data every 5 s. Each row is one move. Its time runs from the command until the task runs again,
+and the downtime from the task's stop signal to its next start.
+
+Plain rsync copies the same volume once to an rsync daemon on the same target, without encryption.
+Both times include a flush of the target's disk. Only the move checks the volume first, makes a
+last pass after the task has stopped, and starts the task again.
+`;
+
 const MB = 1_000_000;
 const SMALL_FILE_BYTES = 1_000;
 const FILES_A_FOLDER = 1_000;
@@ -154,6 +164,7 @@ function printSteps(hosts: Hosts): void {
 
 export const program = declare({
   needs: "debian",
+  method: METHOD,
   options: {
     mb: wholes("the sizes of the volumes", [1_000, 10_000]),
     fileMb: whole("the size of their files", 10),
