@@ -3,6 +3,9 @@
  * conntrack entries, which the kernel by default forgets after a minute in a half-closed state, and
  * after five minutes with a full window.
  *
+ * The VXLAN packets around them stay tracked too. `notrack` would save a little time, but a firewall
+ * that accepts them only as new connections would then drop them.
+ *
  * INVARIANT: the table is never replaced, only its rules are. Deleting a timeout object would
  * take connections' timeouts away.
  */
