@@ -3,6 +3,7 @@
 import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
+import { NEVER } from "../../shared/node/abort-with.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { bareHost } from "../../shared/util/host-port.ts";
@@ -72,7 +73,6 @@ interface Core extends Networks {
   readonly presence: Presence;
 }
 
-const DESCRIBE_TIMEOUT_MS = 10_000;
 /** Removing the tasks may take this long, and removing their networks as long again. */
 const REMOVE_TIMEOUT_MS = 30_000;
 
@@ -159,7 +159,7 @@ async function createCore(
   const records = new Records(config.dataRoot, HOST_DISK);
   const worker = new TaskWorker({
     nodeId,
-    node: await describe(AbortSignal.timeout(DESCRIBE_TIMEOUT_MS)),
+    node: await describe(NEVER),
     runtime,
     network: networks.network,
     hooks: runner.tasks,

@@ -24,7 +24,6 @@ import { openSockets } from "./sockets/sockets-driver.ts";
 
 /** A server without an agent checks at this interval whether any container still needs it. */
 const ORPHAN_LOOK_MS = 120_000;
-const OPEN_BOUND_MS = 20_000;
 const LAST_WORDS_MS = 100;
 /** The heap has about 4 MiB, and V8 alone lets more garbage than that pile up over hours. */
 const HEAP_GROWTH_BYTES = 2 ** 20;
@@ -98,7 +97,7 @@ process.on("SIGTERM", () => process.exit(0));
 compactHeapAtRest({ debug: () => {}, info: () => {} }, HEAP_GROWTH_BYTES);
 
 try {
-  const device = await openSockets(listeners, AbortSignal.timeout(OPEN_BOUND_MS));
+  const device = await openSockets(listeners);
   tell({ kind: "listening", device });
 } catch (error) {
   tell({ kind: "failed", reason: messageOf(error) });

@@ -11,8 +11,6 @@ import { type NetworkNamespace, networkNamespaceOf } from "./network-namespace-d
 import { NoNetwork } from "./no-network.ts";
 import type { NetworkSupport } from "./support/support-driver.ts";
 
-const OPEN_TIMEOUT_MS = 10_000;
-
 type Known = Omit<KernelNetworkOptions, "engine" | "runFolder" | "wireguard" | "onOwned">;
 
 export interface NetworkChoice extends Known {
@@ -74,7 +72,7 @@ async function kernelNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
       keyPeriodMs: config.wireguardKeyPeriod,
     },
   });
-  await network.open(AbortSignal.timeout(OPEN_TIMEOUT_MS));
+  await network.open();
   const kernel: KernelAccess = {
     namespace: networkNamespaceOf(config.engine),
     dial: network.dial,

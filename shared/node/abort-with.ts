@@ -3,6 +3,12 @@ import type { Writable } from "node:stream";
 import { ClusterError } from "../util/errors.ts";
 
 /**
+ * For a series of commands or engine calls. Each has its own time limit, and one for them all would
+ * end a series that is slow but advances.
+ */
+export const NEVER: AbortSignal = new AbortController().signal;
+
+/**
  * Aborts `controller` with the first of `sources`. Every user must abort it in the end, which ends
  * this.
  *

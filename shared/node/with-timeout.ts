@@ -6,6 +6,8 @@
  * | `withTimeout` | real; for streams that outlive a call | the signal aborts |
  * | `bounded` | a `Clock`, so that simulations control it | the work's signal aborts |
  * | `waitInBackground` | a `Clock` | the caller gets an error, and the work continues |
+ *
+ * With the clock of patient-clock.ts, the last two wait as long as the work advances.
  */
 
 import { setMaxListeners } from "node:events";

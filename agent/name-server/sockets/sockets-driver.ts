@@ -5,14 +5,20 @@
 import { Socket } from "node:dgram";
 import { once } from "node:events";
 import { Server } from "node:net";
+import { NEVER } from "../../../shared/node/abort-with.ts";
+import { systemClock } from "../../../shared/node/clock.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { busyMsOf, patientClock } from "../../../shared/node/patient-clock.ts";
 import { collect } from "../../../shared/node/programs/run.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
+import { untilAborted } from "../../../shared/node/until-aborted.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { namesDevice } from "../../network/kernel/names.ts";
 
 const PROGRAM = packageFile("dist/agent/name-server/sockets/main.js");
+const STALL_MS = 20_000;
 
 export interface SocketUsers {
   readonly udp: (socket: Socket) => void;
@@ -20,19 +26,23 @@ export interface SocketUsers {
 }
 
 /** Returns the name of the host's end of the link. */
-export async function openSockets(users: SocketUsers, signal: AbortSignal): Promise<string> {
+export async function openSockets(users: SocketUsers): Promise<string> {
   const device = namesDevice(process.pid);
   const child = startProgram(["unshare", "--net", "--", process.execPath, PROGRAM, device], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
-    signal,
+    isOwned: true,
   });
   const complaint = collect(child.stderr);
   child.on("message", (_transport, socket) => {
     if (socket instanceof Socket) users.udp(socket);
     else if (socket instanceof Server) users.tcp(socket);
   });
-  const [code] = await once(child, "close");
+  const clock = patientClock(systemClock, { busyMs: () => busyMsOf(child.pid) });
+  const late = (): Error => new Error("the process that opens the sockets makes no progress");
+  const [code] = await bounded(clock, STALL_MS, NEVER, (bound) =>
+    untilAborted(once(child, "close"), bound, late),
+  ).finally(() => child.kill("SIGKILL"));
   if (code !== 0) throw new Error(complaint().trim() || `unshare: exit status ${code}`);
-  await new NetCommands([]).ip([cmd`link set ${device} arp off up`], signal);
+  await new NetCommands([]).ip([cmd`link set ${device} arp off up`], NEVER);
   return device;
 }

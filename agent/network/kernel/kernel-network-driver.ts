@@ -2,7 +2,6 @@
 
 import { openSync } from "node:fs";
 import type { Reconciler } from "../../../shared/node/reconciler.ts";
-import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../../shared/util/ids.ts";
@@ -157,8 +156,8 @@ export class KernelNetwork implements NodeNetwork {
     this.#probes = watchLostTasks({ commands, containers, pass, passes, clock, logger, signal });
   }
 
-  async open(signal: AbortSignal): Promise<void> {
-    await this.#tunnels.open(signal);
+  async open(): Promise<void> {
+    await this.#tunnels.open(this.#end.signal);
   }
 
   describe(): NetworkDescription {
@@ -212,11 +211,21 @@ export class KernelNetwork implements NodeNetwork {
       runnable.task.endpointPorts.length > 0 &&
       model.privatePorts() !== this.#pass.inForce.topology.privatePorts
     )
-      await this.#reconciler.next(withTimeout(signal, ATTACH_BOUND_MS));
+      await this.#nextPass("private ports", signal);
     if (wanted.length === 0) return planNetworking([]);
     for (const { networkId } of wanted) this.#refuse(networkId);
     if (checksVirtualAddress(runnable.spec)) this.#containers.checksItself(runnable.task.id);
-    const bound = withTimeout(signal, ATTACH_BOUND_MS);
+    const subject = `networks ${wanted.map(({ networkId }) => networkId).join(", ")}`;
+    return await this.#reconciler.patiently({ subject, ms: ATTACH_BOUND_MS }, signal, (bound) =>
+      this.#awaitEndpoints(runnable, wanted, bound),
+    );
+  }
+
+  async #awaitEndpoints(
+    runnable: RunnableTask,
+    wanted: readonly TaskAddresses[],
+    bound: AbortSignal,
+  ): Promise<ContainerNetworking> {
     let refusals = 0;
     for (;;) {
       const endpoints = this.#endpointsInForce(wanted);
@@ -224,11 +233,7 @@ export class KernelNetwork implements NodeNetwork {
       const rows = this.#pass.inForce.placesOf.get(runnable.task.id) ?? [];
       const mayStart = !runnable.isConfined || rows.length >= wanted.length;
       if (mayStart && endpoints.length === wanted.length) return planNetworking(endpoints);
-      signal.throwIfAborted();
-      if (bound.aborted) {
-        const ids = wanted.map(({ networkId }) => networkId).join(", ");
-        throw new ClusterError("UNAVAILABLE", `networks ${ids}: not applied on this node yet`);
-      }
+      bound.throwIfAborted();
       const [refused] = wanted.flatMap(({ networkId }) => this.#pass.refusalOf(networkId) ?? []);
       if (refused !== undefined && ++refusals > REFUSALS) {
         throw new TaskRejected(`${refused.row}: ${refused.why}`);
@@ -241,7 +246,13 @@ export class KernelNetwork implements NodeNetwork {
   async repair(signal: AbortSignal): Promise<void> {
     // A waiting caller postpones every lesser look.
     this.#reconciler.look("rules");
-    await this.#reconciler.next(withTimeout(signal, ATTACH_BOUND_MS));
+    await this.#nextPass("the networks' repair", signal);
+  }
+
+  #nextPass(subject: string, signal: AbortSignal): Promise<void> {
+    return this.#reconciler.patiently({ subject, ms: ATTACH_BOUND_MS }, signal, (bound) =>
+      this.#reconciler.next(bound),
+    );
   }
 
   /** Leaves out the addresses whose overlay no pass has applied yet. */
@@ -269,10 +280,13 @@ export class KernelNetwork implements NodeNetwork {
   async started(taskId: TaskId, pid: number, signal: AbortSignal): Promise<void> {
     if (pid <= 0) return;
     this.#containers.add(taskId, pid);
-    const bound = withTimeout(signal, STARTED_BOUND_MS);
-    if (await this.#containers.applyTo(taskId, this.#pass.inForce, bound)) return;
-    await this.#reconciler.next(bound);
-    while (this.#pass.hasFailed(taskId)) await this.#reconciler.later(bound);
+    // Each of its commands has its own time limit.
+    if (await this.#containers.applyTo(taskId, this.#pass.inForce, signal)) return;
+    const limit = { subject: "the container's network rules", ms: STARTED_BOUND_MS };
+    await this.#reconciler.patiently(limit, signal, async (bound) => {
+      await this.#reconciler.next(bound);
+      while (this.#pass.hasFailed(taskId)) await this.#reconciler.later(bound);
+    });
   }
 
   withdraw(taskId: TaskId, signal: AbortSignal, isSite?: boolean): Promise<void> {

@@ -1,5 +1,6 @@
 import { getEventListeners } from "node:events";
 import { expect, test } from "vitest";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { type Look, ReconcileLoop } from "./reconcile-loop.ts";
 
@@ -163,4 +164,56 @@ test("a caller never gets a pass that only looks for unwatched changes", async (
   release();
   await Promise.all([first, second]);
   expect(looks).toEqual(["rules", "no", "other"]);
+});
+
+const LATE = "networks a: not applied on this node yet";
+
+/** Waits with a limit of 30 s for `passes` passes that each take `passMs`. */
+async function waitForPasses({ passMs, passes, fails = false, isRequested = true }) {
+  const clock = new HandClock(0);
+  const end = new AbortController();
+  const all = new ReconcileLoop({
+    pass: async () => {
+      await sleep(clock, passMs);
+      if (fails) throw new Error("nft: no answer within 30 s");
+      return true;
+    },
+    onEnd: () => {},
+    clock,
+    signal: end.signal,
+  });
+  const outcome = all
+    .patiently({ subject: "networks a", ms: 30_000 }, NEVER, async (bound) => {
+      for (let ended = 0; ended < passes; ended++) {
+        await (isRequested ? all.next(bound) : all.any(bound));
+        bound.throwIfAborted();
+      }
+    })
+    .then(
+      () => ["applied", clock.now()],
+      ({ message }) => [message, clock.now()],
+    );
+  await clock.advance(700_000);
+  end.abort();
+  return outcome;
+}
+
+test.each([
+  ["outlasts slow passes", { passMs: 100_000, passes: 2 }, ["applied", 200_000]],
+  ["ends if no pass runs", { passMs: 0, passes: 1, isRequested: false }, [LATE, 30_000]],
+  ["ends after a pass has failed", { passMs: 40_000, passes: 1, fails: true }, [LATE, 60_000]],
+  ["ends if pass after pass leaves it out", { passMs: 7_000, passes: 1_000 }, [LATE, 60_000]],
+  ["ends if a pass never does", { passMs: 1e9, passes: 1 }, [LATE, 600_000]],
+])("a patient wait %s", async (_name, passes, outcome) => {
+  expect(await waitForPasses(passes)).toEqual(outcome);
+});
+
+test("a patient wait passes on its caller's reason to stop", async () => {
+  const { all, hold } = reconciler();
+  hold();
+  const caller = new AbortController();
+  const limit = { subject: "networks a", ms: 30_000 };
+  const waiting = all.patiently(limit, caller.signal, (bound) => all.next(bound));
+  caller.abort(new Error("the task is not wanted any more"));
+  await expect(waiting).rejects.toThrow("the task is not wanted any more");
 });

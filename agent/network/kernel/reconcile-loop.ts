@@ -3,9 +3,12 @@
  * take long, so requested changes delay or interrupt them.
  */
 
+import { patientClock } from "../../../shared/node/patient-clock.ts";
 import { Reconciler, type ReconcilerOptions } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 
 /**
  * Which foreign changes to look for. Each look includes those before it. "unwatched" stands for the
@@ -33,6 +36,8 @@ export interface ReconcileLoopOptions extends Pick<ReconcilerOptions, "loop"> {
 const AGAIN_MS = 1_000;
 /** A check that waited this long is no longer delayed. */
 const OVERDUE_MS = 10_000;
+/** A change needs two passes at most. If this many have left it out, slowness is not the cause. */
+const MAX_PASSES = 5;
 
 export class ReconcileLoop {
   readonly #options: ReconcileLoopOptions;
@@ -44,6 +49,10 @@ export class ReconcileLoop {
   #begun = 0;
   #succeeded = 0;
   #awaited = 0;
+  #failures = 0;
+  /** The duration of all passes that have ended, and the start of the one under way. */
+  #busyMs = 0;
+  #busySince: Instant | undefined;
   #look: Look = "rules";
   #lookSince: Instant | undefined;
   /** The last pass failed; the next one waits. */
@@ -133,6 +142,32 @@ export class ReconcileLoop {
     await this.next(signal);
   }
 
+  /**
+   * Runs `wait` with a signal that aborts after `ms`, or later while slow passes advance. A pass
+   * under way counts as progress: each of its commands and engine calls has its own time limit, so
+   * a pass that hangs fails.
+   *
+   * @param subject names in the error what the caller waits for
+   */
+  patiently<Result>(
+    { subject, ms }: { readonly subject: string; readonly ms: number },
+    signal: AbortSignal,
+    wait: (bound: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    const { clock } = this.#options;
+    const [begun, failures] = [this.#begun, this.#failures];
+    const patient = patientClock(clock, {
+      busyMs: () => this.#busyMs + (clock.now() - (this.#busySince ?? clock.now())),
+      isFailing: () => this.#failures > failures || this.#begun > begun + MAX_PASSES,
+    });
+    return bounded(patient, ms, signal, (bound) =>
+      wait(bound).catch((error: unknown) => {
+        if (signal.aborted || error !== bound.reason) throw error;
+        throw new ClusterError("UNAVAILABLE", `${subject}: not applied on this node yet`);
+      }),
+    );
+  }
+
   #note(what: Look): void {
     this.#lookSince ??= this.#options.clock.now();
     this.#look = wider(this.#look, what);
@@ -158,6 +193,7 @@ export class ReconcileLoop {
       if (!urgent) this.#hurry = hurry;
     }
     this.#failed = false;
+    this.#busySince = clock.now();
     try {
       if (!(await pass(look, signal, hurry.signal))) {
         this.#note("other");
@@ -165,8 +201,12 @@ export class ReconcileLoop {
       }
     } catch (error) {
       this.#failed = true;
+      this.#failures++;
       this.#note("rules");
       throw error;
+    } finally {
+      this.#busyMs += clock.now() - this.#busySince;
+      this.#busySince = undefined;
     }
     this.#succeeded = number;
     for (const done of this.#watching.keys()) done();

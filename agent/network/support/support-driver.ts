@@ -1,5 +1,6 @@
 /** Finds out whether this host can have the cluster's networks, and says so if it can't. */
 import { release } from "node:os";
+import { NEVER } from "../../../shared/node/abort-with.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { NetCommands } from "../kernel/commands/commands-driver.ts";
@@ -15,8 +16,6 @@ const TOOLS = [
   { tool: "flock", flag: "--version", from: "util-linux" },
 ] as const;
 const HASHED = "published UDP ports and sticky services";
-/** Each command has its own time limit. */
-const NEVER: AbortSignal = new AbortController().signal;
 
 interface Fault {
   /** False: only published UDP ports and sticky services fail. */
