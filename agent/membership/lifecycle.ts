@@ -3,6 +3,7 @@
 import type { FailingLoop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import type { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
+import type { Progress } from "../../shared/node/patient-clock.ts";
 import type { TlsIdentity } from "../../shared/node/tls.ts";
 import type { ClusterId, NodeId } from "../../shared/util/ids.ts";
 
@@ -73,6 +74,8 @@ export interface ReconnectRequest extends AddressRequest {
 export interface NodeLife {
   status(): LocalNodeStatus;
   onChange(listener: (status: LocalNodeStatus) => void): { close(): void };
+  /** Tells from now on whether the local manager's start advances. */
+  watchManager(): Progress;
   readonly apiSocket: string;
   /** The streams to other nodes that the local manager hands over. */
   readonly handed: HandedStreams;
@@ -80,8 +83,9 @@ export interface NodeLife {
   /** Makes this node the only manager of the cluster in the backup. */
   restore(request: RestoreRequest, bytes: AsyncIterable<Uint8Array>): Promise<NodeId>;
   /**
-   * Rejects after 20 s, as Swarm does, but continues in the background. A node whose certificate
-   * has expired, or whose manager has stopped for a new cluster, returns as the same node.
+   * Rejects after 20 s without progress, but continues in the background, as Swarm does. A node
+   * returns as the same node if its certificate has expired, or its manager has stopped for a new
+   * cluster.
    */
   join(request: SwarmJoinRequest): Promise<void>;
   /** Changes this node's addresses, or where it looks for managers. Its tasks go on. */

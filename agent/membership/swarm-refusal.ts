@@ -32,3 +32,7 @@ export function requireManager({ life }: { readonly life: Pick<NodeLife, "status
   const refusal = refusalOfSwarmRoute(life.status());
   if (refusal !== undefined) throw refusal;
 }
+
+export function isManagerStarting(status: LocalNodeStatus): boolean {
+  return status.state === "active" && status.isManager && !status.controlAvailable;
+}

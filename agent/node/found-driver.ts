@@ -6,6 +6,7 @@ import { checkTrustedLinks } from "../../shared/domain/network/trusted-links.ts"
 import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
+import { patientClock } from "../../shared/node/patient-clock.ts";
 import { waitInBackground } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -64,7 +65,7 @@ export async function fitToMachine(
  * failure, the caller must stop the manager and remove the files.
  */
 export async function foundCluster(options: FoundOptions): Promise<Joined> {
-  const { manager, start, addresses, timeoutMs, clock, log } = options;
+  const { manager, start, addresses, timeoutMs, log } = options;
   let unlockKey = new Uint8Array();
   manager.listen((event) => {
     if (event.kind === "unlock-key" && event.unlockKey !== "") {
@@ -72,7 +73,8 @@ export async function foundCluster(options: FoundOptions): Promise<Joined> {
     }
   });
   const late = (): ClusterError =>
-    new ClusterError("DEADLINE_EXCEEDED", "the manager was not ready in time");
+    new ClusterError("DEADLINE_EXCEEDED", "the manager's start makes no progress: see skepd's log");
+  const clock = patientClock(options.clock, manager.watch());
   const ready = await waitInBackground(manager.start(start), { clock, log, ms: timeoutMs, late });
   const found = await readCertificates(start.stateDir, unlockKey);
   if (found.kind !== "present") {

@@ -4,6 +4,7 @@ import { type BesideSwarm, checkBesideSwarm } from "../../shared/domain/network/
 import type { OverlayAbility } from "../../shared/domain/network/public-links.ts";
 import { type JoinToken, parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
+import { busyMsOf, type Progress } from "../../shared/node/patient-clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { anonymousCredentials } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -37,6 +38,7 @@ export interface JoinOptions {
   /** Set if the engine is in a Docker Swarm. */
   readonly beside?: BesideSwarm | undefined;
   readonly overlays: OverlayAbility;
+  readonly progress?: JoinProgress;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -44,6 +46,34 @@ export interface JoinOptions {
 /** As in Swarm. */
 const ATTEMPTS_WITHOUT_ANSWER = 5;
 const RETRY_MS = 1_000;
+/** A join that needs more retries waits for the managers, not for a processor. */
+const MAX_SLOW_RETRIES = 1;
+
+/** A join advances while skepd or its new manager is busy, and neither repeats itself. */
+export class JoinProgress implements Progress {
+  readonly #manager: Required<Progress>;
+  #retries = 0;
+
+  constructor(manager: Required<Progress>) {
+    this.#manager = manager;
+  }
+
+  noteRetry(): void {
+    this.#retries++;
+  }
+
+  noteAdmission(): void {
+    this.#retries = 0;
+  }
+
+  busyMs(): number {
+    return busyMsOf(process.pid) + this.#manager.busyMs();
+  }
+
+  isFailing(): boolean {
+    return this.#retries > MAX_SLOW_RETRIES || this.#manager.isFailing();
+  }
+}
 
 /**
  * As in Swarm, a node without a token looks for a manager first: while none answers, it is pending
@@ -80,11 +110,14 @@ export async function joinCluster(options: JoinOptions, signal: AbortSignal): Pr
         checkBesideSwarm("join", { ...beside, managerPorts: remotes.map(portOf) }, dataPath);
       }
       const issued = await issueCertificate(remotes, credentials, rootPem, first, signal);
-      return await persist(options, issued, remotes, signal);
+      const joined = await persist(options, issued, remotes, signal);
+      options.progress?.noteAdmission();
+      return joined;
     } catch (error) {
       const mayRetry = answered || attempt < ATTEMPTS_WITHOUT_ANSWER;
       if (signal.aborted || !mayHelpElsewhere(error) || !mayRetry) throw error;
       log.info({ attempt, error: messageOf(error) }, "could not join yet");
+      options.progress?.noteRetry();
       await sleep(options.clock, RETRY_MS, signal);
       signal.throwIfAborted();
     }

@@ -70,3 +70,15 @@ test("a manager that has left Raft is not restarted", async () => {
   manager.forgetRemoval();
   expect(manager.state.removed).toBe(false);
 });
+
+test("a manager's start is progress until the manager exits", async () => {
+  const { manager, start } = supervise([READY]);
+  const progress = manager.watch();
+  expect(progress.busyMs()).toBe(0);
+  await manager.start(start);
+  expect(progress.busyMs()).toBeGreaterThan(0);
+  expect(progress.isFailing()).toBe(false);
+  await manager.stop();
+  expect(progress.isFailing()).toBe(true);
+  expect(manager.watch().isFailing()).toBe(false);
+});

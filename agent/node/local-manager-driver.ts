@@ -7,6 +7,7 @@ import type {
   ToManager,
 } from "../../shared/domain/nodes/manager-ipc.ts";
 import { HandedStreams } from "../../shared/node/direct-streams/handed-streams.ts";
+import { busyMsOf, type Progress } from "../../shared/node/patient-clock.ts";
 import { processMemory } from "../../shared/node/process-memory.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
@@ -62,6 +63,7 @@ export class LocalManager {
   #reports: ManagerReports = { status: undefined, removed: false, error: "" };
   /** The heap limit of the next start, if the last manager needed a larger one. */
   #heapMib: number | undefined;
+  #exits = 0;
   #onCertified: (answer: Certified) => void = () => {};
 
   constructor(options: LocalManagerOptions) {
@@ -81,6 +83,15 @@ export class LocalManager {
   get state(): ManagerState {
     const { phase, restartAt } = this.#supervisor;
     return { phase, restartAt, ...this.#reports };
+  }
+
+  /** Follows the manager's process from now until its exit. A restart is no progress. */
+  watch(): Required<Progress> {
+    const exits = this.#exits;
+    return {
+      busyMs: () => busyMsOf(this.#supervisor.child?.pid),
+      isFailing: () => this.#exits > exits,
+    };
   }
 
   forgetRemoval(): void {
@@ -155,6 +166,7 @@ export class LocalManager {
   }
 
   #exited(exit: ManagerExit, delayMs: number | undefined): void {
+    this.#exits++;
     this.#heapMib = largerHeapMib(exit.signal, processMemory());
     if (delayMs === undefined) {
       this.#changed({ status: undefined, error: "" });

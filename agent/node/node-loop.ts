@@ -4,6 +4,7 @@ import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
+import { type Progress, patientClock } from "../../shared/node/patient-clock.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { SerialQueue } from "../../shared/node/slots.ts";
 import { requireSocketPath } from "../../shared/node/unix-socket.ts";
@@ -24,6 +25,7 @@ import type {
   StartAgent,
   SwarmJoinRequest,
 } from "../membership/lifecycle.ts";
+import { isManagerStarting } from "../membership/swarm-refusal.ts";
 import { endOrphan } from "./adapters/orphan.ts";
 import {
   backupIn,
@@ -51,7 +53,7 @@ import {
   surveyMachine,
 } from "./entry-driver.ts";
 import { type AddressPools, fitToMachine, foundCluster, initOf } from "./found-driver.ts";
-import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
+import { type Joined, JoinProgress, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import { LocalManager } from "./local-manager-driver.ts";
 import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
 import {
@@ -125,6 +127,10 @@ export class NodeLifecycle implements NodeLife {
     return { close: () => this.#listeners.delete(listener) };
   }
 
+  watchManager(): Progress {
+    return this.#manager.watch();
+  }
+
   /** Answers before `start` too. */
   async wasInCluster(): Promise<boolean> {
     return (await readState(this.#options)).kind === "present";
@@ -159,7 +165,7 @@ export class NodeLifecycle implements NodeLife {
     await this.#settled();
     const following = (): boolean =>
       !this.status().controlAvailable || this.#manager.state.status?.hasLeader === true;
-    if (await this.#until(following, this.#timeoutMs)) return;
+    if (await this.#until(following, this.#options.clock, this.#timeoutMs)) return;
     this.#options.log.warn({}, "this manager has not found a leader: too few managers are up");
   }
 
@@ -211,11 +217,13 @@ export class NodeLifecycle implements NodeLife {
         throw new ClusterError("INVALID_ARGUMENT", "at least one RemoteAddr is required to join");
       }
       const addresses = await joinAddresses(this.#options, request, remote);
-      const joining = this.#join(request, addresses, this.#beginAttempt(addresses));
+      const progress = new JoinProgress(this.#manager.watch());
+      const joining = this.#join(request, addresses, progress);
       this.#joining = joining.catch(() => undefined);
-      const { clock, log } = this.#options;
+      const clock = patientClock(this.#options.clock, progress);
       const late = (): ClusterError => joinTimeout(this.status().error);
-      await waitInBackground(joining, { clock, log, ms: this.#timeoutMs, late });
+      await waitInBackground(joining, { clock, log: this.#options.log, ms: this.#timeoutMs, late });
+      if (isManagerStarting(this.status())) throw late();
     });
   }
 
@@ -334,18 +342,15 @@ export class NodeLifecycle implements NodeLife {
     return nodeId;
   }
 
-  async #join(
-    request: SwarmJoinRequest,
-    addresses: OwnAddresses,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #join(request: SwarmJoinRequest, own: OwnAddresses, progress: JoinProgress): Promise<void> {
     const { stateDir, hostname, clock, log } = this.#options;
+    const signal = this.#beginAttempt(own);
     try {
       // After a restore that failed, the local backups may be all that is left of a cluster.
       await removeState(stateDir, true);
       const machine = await surveyMachine(this.#options, request);
-      const options = { stateDir, hostname, request, addresses, ...machine, clock, log };
-      const joined = await joinCluster(options, signal);
+      const options = { stateDir, hostname, request, addresses: own, ...machine, clock, log };
+      const joined = await joinCluster({ ...options, progress }, signal);
       signal.throwIfAborted();
       await removeRaftState(stateDir);
       await this.#enter(joined);
@@ -463,23 +468,20 @@ export class NodeLifecycle implements NodeLife {
    * timeout.
    */
   async #settled(): Promise<void> {
-    const hasRole = (): boolean => {
-      const { state, isManager, controlAvailable } = this.status();
-      return state !== "active" || !isManager || controlAvailable;
-    };
-    await this.#until(hasRole, 3 * this.#timeoutMs);
+    const clock = patientClock(this.#options.clock, this.#manager.watch());
+    await this.#until(() => !isManagerStarting(this.status()), clock, 3 * this.#timeoutMs);
     if (this.#phase.kind === "active") await this.#phase.member.welcomed(WELCOME_MS);
   }
 
   /** @returns whether it became true in time */
-  async #until(condition: () => boolean, ms: number): Promise<boolean> {
+  async #until(condition: () => boolean, clock: Clock, ms: number): Promise<boolean> {
     const met = new AbortController();
     const check = (): void => {
       if (condition()) met.abort();
     };
     const listening = this.onChange(check);
     check();
-    await sleep(this.#options.clock, ms, met.signal);
+    await sleep(clock, ms, met.signal);
     listening.close();
     return met.signal.aborted;
   }

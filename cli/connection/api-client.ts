@@ -137,6 +137,9 @@ type Parsed<Answer, Field extends string = KeyOf<Answer>> = Answer extends Empty
 /** Longest silence before a request fails; streams have no limit. */
 const ANSWER_TIMEOUT_MS = 60_000;
 const UPLOAD_TIMEOUT_MS = 180_000;
+/** skepd answers these when the node has started, and waits ten minutes for a slow start. */
+const ENTRY_PATHS: ReadonlySet<string> = new Set(["/swarm/init", "/swarm/join"]);
+const ENTRY_TIMEOUT_MS = 15 * 60_000;
 
 const PING_TIMEOUT_MS = 2_000;
 /** With -H alone, a login would lack its certificate. */
@@ -252,7 +255,8 @@ export class ApiClient {
   }
 
   async #call<Answer>(path: string, options: CallOptions = {}): Promise<Answer> {
-    const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
+    const usualMs = ENTRY_PATHS.has(path) ? ENTRY_TIMEOUT_MS : ANSWER_TIMEOUT_MS;
+    const response = await this.#open(path, options, options.timeoutMs ?? usualMs);
     const text = await readText(response);
     return isJson(response) && text !== "" ? JSON.parse(text) : (text as Answer);
   }

@@ -99,6 +99,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
       listeners.add(listener);
       return { close: () => listeners.delete(listener) };
     },
+    watchManager: () => ({ busyMs: () => 0 }),
     apiSocket,
     handed: new HandedStreams(() => {}),
     init: async (request) => {
