@@ -314,7 +314,7 @@ function scaleBeside(reason: object, wait: object = {}) {
   return waitUntilConverged(context, "s", how).then(() => said);
 }
 
-test.each(["awaits-services", "canary-waits"])(
+test.each(["awaits-services", "canary-waits", "more-errors"])(
   "a scaling succeeds beside an update that is paused as %s, and says that it waits",
   async (kind) => {
     expect(await scaleBeside({ kind })).toEqual([
@@ -335,6 +335,11 @@ test.each([
     "changes a label of Skep",
     { kind: "awaits-services" },
     { before: { Spec: { Name: "web", Labels: { "skep.api": "read" } }, UpdateStatus: {} } },
+  ],
+  [
+    "resumes a version that fails its requests again",
+    { kind: "more-errors" },
+    { before: { Spec: { Name: "web" }, UpdateStatus: { StartedAt: "2026-01-01T00:00:00Z" } } },
   ],
   ["leads to a failed task", { kind: "task-failed", taskId: "t" }, {}],
 ])("a command that %s fails with the pause", async (_, reason, wait) => {

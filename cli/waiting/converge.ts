@@ -94,19 +94,21 @@ function isUndone({ UpdateStatus: status }: ApiService, { before, goesBack }: Wa
 
 /**
  * True if the command replaces no task, and an earlier update waits for other services or for a
- * person. The command then owes only the count of replicas. An update that has failed is different,
- * because any change resumes it.
+ * person. The command then owes only the count of replicas. An update that has failed is different
+ * if the command has resumed it.
  */
 function isBesideUpdate(service: ApiService, tasks: readonly MarkedTask[], wait: Wait): boolean {
   const { state = "", reason } = serviceFacts(service, tasks).update ?? {};
   const waits = state === "paused" || reason?.kind === "awaits-services";
   const isCreating = tasks.some(isWanted) || service.Spec.Mode?.Replicated?.Replicas === 0;
   const { Spec = {}, UpdateStatus } = wait.before ?? {};
+  const isSamePause =
+    reason?.kind === "more-errors" && UpdateStatus?.StartedAt === service.UpdateStatus?.StartedAt;
   return (
     wait.isEdit === true &&
     waits &&
     isCreating &&
-    !isUpdateFailure(reason) &&
+    (isSamePause || !isUpdateFailure(reason)) &&
     UpdateStatus !== undefined &&
     isSameSpec(partForTasks(Spec), partForTasks(service.Spec))
   );

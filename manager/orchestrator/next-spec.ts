@@ -25,7 +25,7 @@ import { compareSpecs } from "./dirty.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
 import { holdAfter, holdOfNew, withHold } from "./hold.ts";
 import { isSkipped, skipped, staysSkipped } from "./one-shot.ts";
-import { isJob, modeOf } from "./policy.ts";
+import { hasFailedByRequests, isJob, modeOf } from "./policy.ts";
 
 export interface ServiceWithRevision {
   readonly service: Service;
@@ -55,7 +55,8 @@ export function newService(
 }
 
 /**
- * Drops an earlier update's status, except that scaling leaves a user's pause in place.
+ * Drops an earlier update's status, except that scaling resumes neither a user's pause nor a version
+ * that has failed its requests.
  * @param cause what changed it, if it is no plain update
  */
 export function changedService(
@@ -92,7 +93,8 @@ export function changedService(
 function pauseAfter(service: Service, next: ServiceSpec): Pick<Service, "updateStatus"> {
   const { spec, updateStatus } = service;
   // Skep gives a reason for each pause of its own.
-  if (!updateStatus?.state.endsWith("paused") || updateStatus.reason !== undefined) return {};
+  const isByUser = updateStatus?.state.endsWith("paused") && updateStatus.reason === undefined;
+  if (updateStatus === undefined || !(isByUser || hasFailedByRequests(service))) return {};
   const isScaled = compareSpecs(spec, next) === "none" && !isSame(spec.Mode, next.Mode);
   return isScaled ? { updateStatus } : {};
 }

@@ -180,6 +180,21 @@ test("gives the old version to the replicas that the load adds after a bad verdi
   expect([bad(), images()]).toEqual([[], [...all("web:1"), "web:1"]]);
 });
 
+test.each([2, 5])("sends no request to a bad version after a scaling to %d", async (Replicas) => {
+  const more = {};
+  const { deploy, run, failing, images, status } = await visited(more);
+  failing["web:2"] = 0.2;
+  await deploy(2);
+  await run(20);
+  more.Mode = { Replicated: { Replicas } };
+  await deploy(2);
+  for (let second = 0; second < 20; second++) {
+    await run(1);
+    expect(images()).not.toContain("web:2");
+  }
+  expect([status().reason.kind, images().length]).toEqual(["more-errors", Replicas]);
+});
+
 test("never judges a rollback", async () => {
   const { cluster, deploy, run, failing, images, status } = await visited();
   await deploy(2);
