@@ -94,6 +94,13 @@ test.each<[string, string, Record<number, Row>, string]>([
   ["the same from outside while it has none", "mail.org", {}, "outside, else 92"],
   ["the same on its network while it has none", "mail.org.b", {}, "92"],
   ["a container's id", ID, { 2: { containerId: ID } }, "2"],
+  ["a kept host name", ID, { 2: { aliases: [ID] } }, "2"],
+  [
+    "no kept host name that a preview has too",
+    ID,
+    { 2: { aliases: [ID] }, 3: { aliases: [ID] } },
+    "no-data",
+  ],
   [
     "no id that two nodes report",
     ID,

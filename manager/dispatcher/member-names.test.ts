@@ -54,3 +54,12 @@ test.each<[string, string, object]>([
 ])("a %s task with the container %s", (state, containerId, expected) => {
   expect(namesOf("", "a", { status: { state, container: { containerId } } })).toEqual(expected);
 });
+
+test.each<[string, string, string[] | undefined]>([
+  ["running", "running", ["ba9876543210"]],
+  ["ready", "ready", undefined],
+  ["running", "shutdown", undefined],
+])("a %s task that should be %s has the kept host name %j", (state, desiredState, aliases) => {
+  const task = { hostname: "ba9876543210", desiredState, status: { state } };
+  expect(namesOf("", "a", task).aliases).toEqual(aliases);
+});

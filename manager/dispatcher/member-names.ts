@@ -14,7 +14,7 @@ import { isUnwanted, type MemberRow, sharedHostnameOf } from "./network-wire.ts"
 type Names = Pick<
   MemberRow,
   "hostname" | "hostnameFromNode" | "containerId" | "leaving" | "routedPorts" | "standsIn"
->;
+> & { readonly aliases?: string[] };
 
 const UNDESCRIBED = { hostname: "", os: "", architecture: "" };
 const ANOTHER = { hostname: "x", os: "x", architecture: "x" };
@@ -43,7 +43,11 @@ export class MemberNames {
     const spec = this.#specs.get(specRevisionId(task.serviceId, task.specVersion));
     // Members of a clustered program must reach each other by their host names to become healthy.
     const standsIn = state === "starting" && !isUnwanted(task) && spec && sharedHostnameOf(spec);
+    // A kept host name was a container's id once, and resolves like one. Its next task may run
+    // while this one's node is down.
+    const kept = state === "running" && !isUnwanted(task) && task.hostname;
     return {
+      ...(kept && { aliases: [kept] }),
       ...(standsIn && { standsIn: true }),
       ...(spec !== undefined && hostnameOf(spec, task, node)),
       ...(spec !== undefined && hasRoutes(spec) && { routedPorts: [...taskPortsOf(spec)] }),
