@@ -6,7 +6,7 @@ import { HIDDEN_FILES } from "../image-volumes/hidden-files.ts";
 import { UNKEPT_DATABASE } from "../image-volumes/unkept-database.ts";
 import type { ChangeRule } from "../judge/change.ts";
 import type { Table } from "../judge/review.ts";
-import { DATABASE_PORT } from "../protections/database-ports.ts";
+import { CLOSED_PORT, DATABASE_PORT } from "../protections/database-ports.ts";
 import { READ_ONLY_SOCKET, SOCKET_FOLDER } from "../protections/new-socket.ts";
 import { HOST_PORT, SECOND_PORT } from "../protections/open-ports.ts";
 import { PORT_ADDRESS } from "../protections/ports.ts";
@@ -29,6 +29,7 @@ export function rulesOf(features: readonly ManagerFeature[]): readonly ChangeRul
     SITE_PROTECTION,
     PORT_ADDRESS,
     DATABASE_PORT,
+    CLOSED_PORT,
     HOST_PORT,
     SECOND_PORT,
     READ_ONLY_SOCKET,

@@ -3,10 +3,12 @@
 import { databaseOfPort } from "../../shared/domain/images/databases.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { isWildcard } from "../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
 import { limitedPortsOf, statedAddresses } from "../../shared/domain/network/limited-ports.ts";
 import {
   BIND_LABEL,
+  boundAddresses,
   entryOf,
   formatBindings,
   mappingOf,
@@ -21,6 +23,7 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { type PortConfig, portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
 import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
 import type { Notice } from "../../shared/domain/verdict/problem.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { HOUR_MS } from "../../shared/util/time-units.ts";
 import { bareAddress } from "../api/json.ts";
 import { ownedBy, type Scene, serviceSubject } from "../checks/finding.ts";
@@ -30,6 +33,7 @@ import type { Review } from "../judge/review.ts";
 import type { ReadTx } from "../store/types.ts";
 import { type Earlier, earlierOf } from "./earlier.ts";
 import { stackOf } from "./next-claims.ts";
+import { dropsAddresses } from "./ports.ts";
 
 /** A range of media or FTP ports includes such a number by chance. */
 const MIN_RANGE_PORTS = 100;
@@ -124,6 +128,11 @@ function unfilteredNodes(tx: ReadTx, port: PortConfig): readonly Node[] {
   return [...tx.all("node")].filter((node) => tx.level < PRIVATE_PORTS_LEVEL || lacksRules(node));
 }
 
+/** Such a port is open from its container's start until the leader has heard of its number. */
+function isChosenByEngine({ PublishMode, PublishedPort }: PortConfig): boolean {
+  return PublishMode === "host" && !PublishedPort;
+}
+
 function exceptionOf(tx: ReadTx, port: PortConfig): string {
   const names = unfilteredNodes(tx, port).map(hostnameOf);
   return names.length === 0 ? "" : `, except on ${namesOf(names)}, where nftables does not work`;
@@ -135,13 +144,15 @@ export const DATABASE_PORT: ChangeRule = {
   protects: "a database",
   finds:
     "publish its well-known port on a public node that can't limit it to private addresses: " +
-    "during an upgrade from 0.7.0, or in host mode without nftables",
+    "during an upgrade from 0.7.0, or in host mode without nftables or without a number",
   instead: "write the port with `127.0.0.1` or with `0.0.0.0`, or leave it out",
   check: eachService(WRITTEN_SPECS, ({ asked: spec, stored }, change) => {
+    const nodesFor = (port: PortConfig): readonly Node[] =>
+      isChosenByEngine(port)
+        ? [...change.before.all("node")]
+        : unfilteredNodes(change.before, port);
     const opened = newDatabasePorts(earlierOf(change), spec, stored).filter(
-      (port) =>
-        !stored?.privatePorts?.includes(mappingOf(port)) &&
-        unfilteredNodes(change.before, port).some(isPublic),
+      (port) => !stored?.privatePorts?.includes(mappingOf(port)) && nodesFor(port).some(isPublic),
     );
     const mappings = opened.map(mappingOf);
     const local = "Other services reach it without a published port. For the nodes themselves";
@@ -154,6 +165,30 @@ export const DATABASE_PORT: ChangeRule = {
           `For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}. ` +
           "The docker CLI drops a port's own address, so use --label or --label-add, or deploy.labels in a stack file",
       },
+    }));
+  }),
+};
+
+/** The file may say `0.0.0.0` or `127.0.0.1`, so neither keeping the port open nor closing it is safe. */
+export const CLOSED_PORT: ChangeRule = {
+  id: "closed-port",
+  verdict: "asks",
+  protects: "a database's clients at public addresses",
+  finds: "make a port private that is published with `0.0.0.0`",
+  instead: "give the service the label `skep.publish.bind`, or remove that label first",
+  clients: "only `docker stack deploy`, which drops the addresses of its file",
+  check: eachService(["file"], ({ asked: spec, stored }, change) => {
+    if (!stored || !dropsAddresses(spec, change) || change.before.level < PRIVATE_PORTS_LEVEL)
+      return [];
+    const closed = newDatabasePorts(earlierOf(change), spec, stored).filter((port) =>
+      boundAddresses(stored.spec, port)?.some(isWildcard),
+    );
+    const removal = sh`docker service update --label-rm ${BIND_LABEL.name} ${spec.Name ?? ""}`;
+    return closed.map((port) => ({
+      text: `${spec.Name} would no longer publish ${portText(port)}, to public addresses`,
+      ahead:
+        `To keep it open, give the service the label ${labelBinding(spec, "0.0.0.0", closed.map(mappingOf))}. ` +
+        `To close it, first run \`${removal}\``,
     }));
   }),
 };

@@ -67,13 +67,13 @@ describe("docker stack deploy, which drops addresses,", () => {
     await expect(docker(db("", "6543:6543"))).rejects.toThrow(`${BIND}=127.0.0.1:6543:6543/tcp`);
   });
 
-  test.each(["off", "0.0.0.0:5432:5432"])("opens the port for good with %s", async (value) => {
+  test.each(["off", "0.0.0.0:81:80"])("opens the port for good with %s", async (value) => {
     const { up, docker, remove, labelOf } = await clientsForTest();
-    await up([LOCAL]);
-    await docker(db(value, "5432:5432"));
-    await docker(db("", "5432:5432"));
+    await up([db("127.0.0.1:81:80", "81:80")]);
+    await docker(db(value, "81:80"));
+    await docker(db("", "81:80"));
     await remove("shop_db");
-    await docker(db("", "5432:5432"));
+    await docker(db("", "81:80"));
     expect(labelOf("shop_db", BIND)).toBeUndefined();
   });
 });
@@ -255,6 +255,22 @@ describe("a database's port", () => {
     expect(privateOf()).toEqual(["6379:6379/tcp"]);
   });
 
+  test("loses 0.0.0.0 to docker stack deploy only on purpose", async () => {
+    const { up, docker, update, privateOf } = await databases();
+    await up([db("0.0.0.0:6379:6379", "6379:6379")]);
+    await expect(docker(db("", "6379:6379"))).rejects.toThrow(
+      `${BIND}=0.0.0.0:6379:6379/tcp. To close it, first run \`docker service update --label-rm ${BIND} shop_db\``,
+    );
+    await docker(db("0.0.0.0:6379:6379/tcp", "6379:6379"));
+    expect(privateOf()).toEqual([]);
+    await update("shop_db", ({ Labels: { [BIND]: _, ...Labels }, ...spec }) => ({
+      ...spec,
+      Labels,
+    }));
+    await docker(db("", "6379:6379"));
+    expect(privateOf()).toEqual(["6379:6379/tcp"]);
+  });
+
   test.each(ROLLBACKS)("is private again after %s from 0.0.0.0", async (way) => {
     const { up, rollbacks, privateOf } = await databases();
     await up([db("", "6379:6379")]);
@@ -298,6 +314,13 @@ describe("a database's port", () => {
     await docker(db("", "6379:6379"));
     await up([publishing("cache", {}, "6379:6379", "5432:5432")]);
     expect(privateOf("shop_cache")).toEqual(["5432:5432/tcp"]);
+  });
+
+  test("is refused on a public node if the engine would choose its number", async () => {
+    const { up } = await databases(PUBLIC);
+    await expect(up([db("", ":6379:host")])).rejects.toThrow("publish it as 127.0.0.1::6379/tcp");
+    await up([db("127.0.0.1::6379", ":6379:host")]);
+    await up([publishing("cache", {}, "6379:6379:host")]);
   });
 
   test("is refused in host mode while a public node can't filter it", async () => {

@@ -37,7 +37,7 @@ export const PORT_ADDRESS: ChangeRule = {
 };
 
 /** A Swarm's specs lack the ports' addresses, as those of `docker stack deploy` do. */
-function dropsAddresses(spec: ServiceSpec, { client, intent }: Sender): boolean {
+export function dropsAddresses(spec: ServiceSpec, { client, intent }: Sender): boolean {
   return (client === "docker" || intent === "import") && isInStack(spec);
 }
 

@@ -18,6 +18,7 @@ const port = (PublishedPort, TargetPort, PublishMode = "ingress") => ({
 const SITE = app("web", {}, { Labels: { "skep.http": "shop.test:80" } });
 const PRIVATE = labelled(SITE, { "skep.http.allow": "192.0.2.0/24" });
 const LIMITED = app("web", {}, ports(port(8080, 80)));
+const DATABASE = app("db", {}, ports(port(5432, 5432)));
 const LOCAL = { "skep.publish.bind": "127.0.0.1:8080:80/tcp" };
 const ADDRESS = { Labels: { "skep.publish.address": "192.0.2.1" } };
 const withKey = (version) => app("web", { Env: [`V=${version}`], ...secret("shop_key") });
@@ -220,6 +221,17 @@ export const STACK_CASES = {
         `${address}:5432:5432`,
         label("skep.publish.bind", `${address}:5432:5432`)[1],
       ]),
+    ),
+  ],
+  "closed-port": [
+    edit(
+      labelled(DATABASE, { "skep.publish.bind": "0.0.0.0:5432:5432/tcp" }),
+      DATABASE,
+      [
+        label("skep.publish.bind", "0.0.0.0:5432:5432/tcp"),
+        ["--label-rm skep.publish.bind", () => ({ door: SPEC_DOORS["docker service update"] })],
+      ],
+      OF_FILES,
     ),
   ],
   "host-port": [

@@ -5,6 +5,7 @@ export const ASKING_RULES: readonly string[] = [
   "all-variables",
   "anonymous-volumes",
   "backup-password",
+  "closed-port",
   "database-password",
   "database-port",
   "doubtful-snapshot",
