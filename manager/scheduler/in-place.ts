@@ -1,6 +1,7 @@
 /**
  * Finds room for a start-first task that only its slot's old task keeps from a node: by a host-mode
- * port, a reservation or the limit of replicas. It would wait for ever otherwise.
+ * port, a reservation or the limit of replicas. It would wait for ever otherwise. A task that would
+ * overfill a node's memory takes the old one's place too (memory-choice.ts).
  *
  * The task goes to that node and is only prepared there. The orchestrator stops the old task once
  * it is, and then starts it (../orchestrator/slot-successor.ts).
@@ -54,7 +55,9 @@ export class Vacancies {
     if (node === undefined) return undefined;
     // Start-first is kept where a task that stops anyway leaves room.
     for (const [other, stopping] of this.#stopping) {
-      if (this.#without(other, stopping, task, requirements) !== undefined) return undefined;
+      const takes = (leaving: readonly TaskRecord[]): boolean =>
+        this.#without(other, leaving, task, requirements) !== undefined;
+      if (takes(stopping) && !takes([])) return undefined;
     }
     return { old: record.task, node };
   }

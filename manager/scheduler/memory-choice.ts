@@ -23,6 +23,8 @@ export interface Choosing {
   readonly candidates: (test?: NodeTest) => NodeSource;
   /** Is true of the nodes that `candidates` may offer, if they pass the filters. */
   readonly accepts: NodeTest;
+  /** True if the task, left without a node, gets the place of an older one (in-place.ts). */
+  readonly mayTakePlace: (task: Task) => boolean;
 }
 
 /**
@@ -36,6 +38,8 @@ export interface Choosing {
  * | D | is an only replica, or an update's      | the roomiest node                             |
  * | E | starts again after its slot's last task | that task's node                              |
  * | F | is any other                            | no node                                       |
+ *
+ * If D would overfill that node while another replica stays, an update's old task stops first.
  *
  * INVARIANT: between two calls, the view changes only by placing the task on the returned node.
  */
@@ -84,13 +88,15 @@ export class MemoryChoice {
   }
 
   #anyway(task: Task, size: Size, credits: readonly Charge[]): SchedulerNode | undefined {
-    const { view, candidates, load } = this.#choosing;
+    const { view, candidates, load, mayTakePlace } = this.#choosing;
     const { memory } = view;
     if (!size.isMeasured) return candidates().next();
     if (mustStart(view, task)) {
       const roomOn = (node: SchedulerNode): number => memory.roomOn(node, credits);
       const isSound: NodeTest = ({ slot }) => load.faulty?.has(slot) !== true;
-      return this.#most(roomOn, isSound) ?? this.#most(roomOn, () => true);
+      const node = this.#most(roomOn, isSound) ?? this.#most(roomOn, () => true);
+      const overfills = node !== undefined && memory.overfills(node, size.startBytes, credits);
+      return overfills && memory.hasSteadyPeer(task) && mayTakePlace(task) ? undefined : node;
     }
     const ownId = memory.ownNodeOf(task);
     const own = ownId && view.node(ownId);

@@ -139,6 +139,13 @@ export class MemoryLedger {
     return served > Number(slot?.isServed ?? false) || (restarting > 0 && !slot?.isRestarting);
   }
 
+  /** True if another replica of the task's service runs, and no task is on its way to replace it. */
+  hasSteadyPeer(task: Task): boolean {
+    const isSteady = ({ isServed, tasks }: Slot): boolean =>
+      isServed && tasks.filter(isWanted).every(({ status }) => status.state === "running");
+    return this.#accounts.get(task.serviceId)?.slots.values().some(isSteady) === true;
+  }
+
   /** True if another task of the slot is wanted, on a node that is neither down nor drained. */
   hasElder(task: Task): boolean {
     const isElder = ({ task: other, nodeId }: Charge): boolean =>
@@ -179,6 +186,12 @@ export class MemoryLedger {
       for (const { nodeId, bytes } of credits) if (nodeId === id) room += bytes;
     }
     return room;
+  }
+
+  /** True if that much more would not fit on the node, even with its margin. */
+  overfills(node: SchedulerNode, bytes: number, credits: readonly Charge[]): boolean {
+    const { totalBytes = 0 } = this.#loads.get(node.node.id)?.record ?? {};
+    return bytes > this.roomOn(node, credits) + marginOf(totalBytes);
   }
 
   /** The room if the node's unmeasured tasks grew to their limits. It only ranks nodes. */

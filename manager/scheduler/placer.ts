@@ -16,7 +16,7 @@ import { holdReason } from "../volumes/moving.ts";
 import { Candidates, type GroupLoad, type NodeSource } from "./candidates.ts";
 import { rejectionOf } from "./filters.ts";
 import { choose } from "./generic-resources.ts";
-import { Vacancies } from "./in-place.ts";
+import { Vacancies, type Vacancy } from "./in-place.ts";
 import { MemoryChoice, mustStart } from "./memory-choice.ts";
 import { Pool } from "./pool.ts";
 import type { PendingGroup, TaskRecord } from "./records.ts";
@@ -149,7 +149,7 @@ export class Placer {
     return { ...result, placements, exhausted: group.tasks.size > 0 };
   }
 
-  #placeInPlace(task: Task, now: Instant, orSick: boolean): TaskPlacement | undefined {
+  #vacancyFor(task: Task, orSick: boolean): Vacancy | undefined {
     const view = this.#view;
     const requirements = view.requirementsOf(task);
     if (requirements === undefined || !view.startsFirst(task.serviceId)) return undefined;
@@ -157,7 +157,13 @@ export class Placer {
       return undefined;
     this.#vacancies ??= new Vacancies(view);
     const vacancy = this.#vacancies.find(task, requirements);
-    if (vacancy === undefined || (vacancy.node.isSick && !orSick)) return undefined;
+    return vacancy?.node.isSick && !orSick ? undefined : vacancy;
+  }
+
+  #placeInPlace(task: Task, now: Instant, orSick: boolean): TaskPlacement | undefined {
+    const requirements = this.#view.requirementsOf(task);
+    const vacancy = this.#vacancyFor(task, orSick);
+    if (requirements === undefined || vacancy === undefined) return undefined;
     const { node, old } = vacancy;
     const generic = choose(node.freeGeneric, requirements.class.room.generic);
     // The desired state may go back here, because no node has seen the task.
@@ -248,6 +254,10 @@ export class Placer {
       load,
       candidates: (hasRoom) => this.#candidates(batch, { ...load, hasRoom }, test),
       accepts: test ?? ((node) => orSick || !node.isSick),
+      // The orchestrator stops no task for one of an earlier version, as in a retreat.
+      mayTakePlace: (task) =>
+        task.specVersion === view.service(task.serviceId)?.specVersion &&
+        this.#vacancyFor(task, orSick) !== undefined,
     });
   }
 

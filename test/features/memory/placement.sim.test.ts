@@ -170,6 +170,24 @@ test.each(["start-first", "stop-first"])("updates %s on full nodes", async (Orde
 });
 
 test.each([
+  ["stops each old task first while another replica runs", 2, 1, false],
+  ["keeps an only replica running", 1, 1, true],
+  ["keeps replicas running that it replaces all at once", 2, 0, true],
+])("a start-first update without room %s", async (_how, count, Parallelism, overfills) => {
+  const cluster = await clusterOf(...Array(count).fill(1_000));
+  const UpdateConfig = { Order: "start-first", Parallelism };
+  await cluster.add("web", 600, app(count, {}, { UpdateConfig }));
+  await cluster.pass(40);
+  await update(cluster, "web");
+  for (let second = 0; second < 40; second++) {
+    await cluster.pass(1);
+    expect(cluster.nodesOf("web")).not.toBe("");
+  }
+  expect(cluster.service("web").updateStatus.state).toBe("completed");
+  expect(highest(cluster) > 1).toBe(overfills);
+});
+
+test.each([
   ["start-first", "a loss"],
   ["stop-first", "a loss"],
   ["start-first", "a scaling"],
