@@ -36,7 +36,7 @@ export function supersededText({ addr, atMs, isRestore }: Successor): string {
   return (
     `This node has stopped managing: a new cluster was ${made} at ${formatMinute(atMs)}, and has a ` +
     `manager at ${addr}. This node keeps its data. To join the new cluster as the same node, run ` +
-    "`skep join-token worker` on that manager, and the command that it prints here. To go on with " +
+    "`skep join-token worker` on that manager, and the command that it prints here. To continue with " +
     "the old cluster instead, run `skep raft resume`."
   );
 }

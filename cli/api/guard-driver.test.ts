@@ -9,7 +9,7 @@ import { judgeFacts } from "./project-rules.ts";
 
 const UNUSED = { unusedVolumes: ["dtaa"] };
 const HARM = "volume dtaa has no home, and no service waits for it";
-const TEXT = `${HARM}. Check its name with \`skep volume ls\`. To go on anyway: --accept unused-volume`;
+const TEXT = `${HARM}. Check its name with \`skep volume ls\`. To continue anyway: --accept unused-volume`;
 
 test.each(["", "0", "false"])("a quiet command shows what it asks about (CI=%s)", async (CI) => {
   const terminal = onTerminal(CI);
@@ -24,7 +24,7 @@ test.each(["", "0", "false"])("a quiet command shows what it asks about (CI=%s)"
 test("a terminal in CI is refused, and is not told to add --yes", async () => {
   onTerminal("true");
   await expect(guard({ interactive: true }, {}, UNUSED)).rejects.toMatchObject({
-    message: `nothing was changed, because of what would follow:\n  ${TEXT}`,
+    message: `nothing was changed, because of these consequences:\n  ${TEXT}`,
   });
 });
 
@@ -57,7 +57,7 @@ const finding = (digit: number) => ({
   WayAhead: "",
 });
 
-const shown = (digit: number) => `harm ${digit}. To go on anyway: --accept left-data`;
+const shown = (digit: number) => `harm ${digit}. To continue anyway: --accept left-data`;
 
 /** Finds the next list at each request, and the last one from then on. */
 function leader(...lists) {

@@ -35,7 +35,7 @@ export type Send<Answer> = (consent: Consent) => Promise<Answer>;
 
 /** The flag's values reach the functions below as `accepted` of the context. */
 export function withAccept(command: Command): Command {
-  const help = "Accept what this rule finds, without a question; can be repeated";
+  const help = "Confirm the changes that this rule would ask about; can be repeated";
   return command.option("--accept <rule>", help, (text, before: readonly string[] = []) => [
     ...before,
     ...text.split(",").map(parseAccepted),
@@ -51,10 +51,10 @@ function parseAccepted(id: string): string {
 
 /** @param ownYes the help of a `--yes` that also answers another question, and so suits `--careful` */
 export function withGuards(command: Command, ownYes?: string): Command {
-  const help = "Refuse what is probably a mistake, instead of asking";
+  const help = "Refuse a risky change, instead of asking for confirmation";
   return withAccept(command)
     .addOption(new Option("--careful", help).conflicts(ownYes === undefined ? "yes" : []))
-    .option("-y, --yes", ownYes ?? "Accept all that is probably a mistake, without a question")
+    .option("-y, --yes", ownYes ?? "Confirm every risky change, without asking")
     .setOptionValueWithSource("careful", false, "default");
 }
 

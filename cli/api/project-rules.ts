@@ -42,7 +42,8 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   {
     id: "unset-variable",
     protects: "a service's values",
-    finds: "empty a running value or a new credential, because a variable of the file is not set",
+    finds:
+      "empty a value that is in use, or a new credential, because a variable of the file is not set",
     instead: `set the variable, or write \`\${NAME:-}\``,
     check: ({ stack = "", unset = [] }) =>
       unset.map(({ name, places, isNew }) => ({
@@ -70,7 +71,8 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   {
     id: "other-repository",
     protects: "another project's stack",
-    finds: "deploy or remove a stack from another git repository, by the folder's name alone",
+    finds:
+      "deploy or remove a stack from another git repository, only because the folder has the stack's name",
     instead: "name the stack with `-p` or `name:`",
     check: ({ stack = "", foreignDeployer }) =>
       listOf(foreignDeployer).map((deployer) => ({
@@ -83,7 +85,8 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   {
     id: "other-files",
     protects: "another environment's stack",
-    finds: "use other env files or Compose files than the last deploy, by the folder's name alone",
+    finds:
+      "use other env files or Compose files than the last deploy, only because the folder has the stack's name",
     instead: "name the stack with `-p` or `name:`",
     check: ({ stack = "", otherFiles }) =>
       listOf(otherFiles).map(({ last, now }) => ({
@@ -134,7 +137,7 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   {
     id: "doubtful-snapshot",
     protects: "a volume's data",
-    finds: "restore a snapshot that paused no task, so that its files may not fit each other",
+    finds: "restore a snapshot that paused no task, so that its files may be inconsistent",
     instead: "choose another snapshot, or extract its dump",
     check: ({ doubtfulSnapshots = [] }) => doubtfulSnapshots,
   },
@@ -153,7 +156,7 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   },
   {
     id: "unmeasured-copy",
-    protects: "late writes in an old copy",
+    protects: "writes that only an old copy has",
     finds: "delete a copy that its node has not finished measuring",
     instead: "try again later",
     check: ({ unmeasuredVolumes = [] }) =>
@@ -215,7 +218,7 @@ const REFUSING = [
   {
     id: "outside-host",
     protects: "servers outside the cluster",
-    finds: "let a preview to which all hosts are open reach one that its stack uses",
+    finds: "let a preview with `--open all` reach an outside host that its parent stack uses",
     instead: "`--set`, or `skep env set --previews`",
   },
 ] as const;

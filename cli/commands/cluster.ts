@@ -162,7 +162,7 @@ function registerJoin(program: Command, context: CliContext): void {
 function registerReconnect(program: Command, context: CliContext): void {
   program
     .command("reconnect")
-    .description("Change this node's addresses, or tell it a manager's; its tasks go on")
+    .description("Change this node's addresses, or tell it a manager's; its tasks keep running")
     .argument("[manager...]", "host:port of a manager that has moved")
     .option("--advertise-addr <address>", "Address or interface to advertise to other nodes")
     .option("--listen-addr <address>", "Address or interface to listen on")

@@ -40,7 +40,7 @@ export function registerRaft(program: Command, context: CliContext): void {
     .action((options: RepairOptions) => repair(context, options));
   raft
     .command("resume")
-    .description("Let this manager go on, after it has stopped because a new cluster was made")
+    .description("Resume this manager, which has stopped because a new cluster was made")
     .action(async () => {
       await context.api().call("/skep/v1/raft/resume", { method: "POST" });
       context.write(

@@ -213,7 +213,7 @@ export class Failover {
     // If the context can't be written, the warning below says what to do.
     if (await this.#follow().catch(() => false)) return;
     const next = hostText(winner.name);
-    const line = `cannot use ${hostText(from.name)} (${await headStart}), so skep goes on through ${next}`;
+    const line = `cannot use ${hostText(from.name)} (${await headStart}), so skep continues through ${next}`;
     const update = `\`skep context update ${shellWord(name)} ${shellWord(next)}\``;
     note(winner.name === usual ? line : `${line}. To point the context there: ${update}`);
   }

@@ -31,7 +31,7 @@ const STEPS: Readonly<Partial<Record<ReasonKind, string>>> = {
   "no-leader": "If trying again does not help, `skep status` says which managers are missing",
   "not-running": "Try again in a moment, or ask another manager with -H",
   "outcome-unknown":
-    "An election came between: look whether the change was made, and repeat it if not",
+    "The managers elected a new leader meanwhile: check whether the change was made, and repeat it if not",
   "no-route": "The server is older than skep, or no skepd: see `skep version`",
 };
 

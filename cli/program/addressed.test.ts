@@ -49,7 +49,7 @@ test.each([
   "skep login jane.dockercontext",
   "docker --context skep node ls",
   "For docker: docker --context skep stack ls",
-  "so skep goes on through ssh://b, and skep info there says why",
+  "so skep continues through ssh://b, and skep info there says why",
   "ssh root@c skep status",
   "    cd /srv/shop && skep up --yes",
   "  ssh ssh://root@c 'cd /srv && skep up'",

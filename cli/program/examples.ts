@@ -12,7 +12,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   ],
   down: [
     ["skep down", "Remove this folder's stack, and keep its volumes"],
-    ["skep down --yes shop", "Remove the stack shop without a question"],
+    ["skep down --yes shop", "Remove the stack shop without asking"],
     ["skep down --volumes", "Also delete the volumes that the stack created"],
   ],
   ps: [

@@ -88,7 +88,7 @@ test("says that the state is unknown if the cluster is silent at the timeout", a
 test("says at Ctrl-C that the deploy goes on", async () => {
   await expect(wait((_, interrupt) => interrupt.abort()).ended).rejects.toMatchObject({
     exitCode: EXIT.interrupted,
-    message: expect.stringContaining("The cluster goes on with shop"),
+    message: expect.stringContaining("The cluster continues with shop"),
   });
 });
 

@@ -134,7 +134,7 @@ export async function awaitStack(
     const next = `\`${sh`skep stack ps ${name}`}\` shows how far it is.`;
     throw new CliError(
       EXIT.interrupted,
-      `stopped waiting. The cluster goes on with ${name}: ${next}`,
+      `stopped waiting. The cluster continues with ${name}: ${next}`,
     );
   } finally {
     addresses.close();

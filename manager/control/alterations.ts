@@ -31,7 +31,7 @@ function ofSpec({ name, asked, stored }: ServiceChange, { spec }: Service): read
   const kept = mountsOf(spec)
     .filter((mount) => isLasting(mount) && !known.includes(targetOf(mount)))
     .map((mount) => ({
-      text: `${name} keeps the files at ${targetOf(mount)} in a volume that outlasts its task`,
+      text: `${name} keeps the files at ${targetOf(mount)} in a volume that survives its container`,
       ahead: `To start each task without them, add the label ${IMAGE_VOLUMES_LABEL.name}=discard`,
     }));
   const socket = {

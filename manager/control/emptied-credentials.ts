@@ -16,8 +16,8 @@ export const CHECKED_VARIABLES: Fact<true> = { name: "checked variables" };
 export const EMPTIED_CREDENTIAL: ChangeRule = {
   id: "emptied-credential",
   verdict: "asks",
-  protects: "a running password, key or token",
-  finds: "empty it, in a variable or in the command",
+  protects: "a password, key or token that is in use",
+  finds: "set it to an empty value, in a variable or in the command",
   instead: "set the deploy's variables, or first remove that one with `service update --env-rm`",
   clients:
     "A deploy with `ChecksVariables`, as `skep` sends it, has passed `unset-variable` instead",

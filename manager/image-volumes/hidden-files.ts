@@ -43,7 +43,7 @@ export const HIDDEN_FILES: ChangeRule = {
   id: "hidden-files",
   verdict: "asks",
   protects: "a new image's files",
-  finds: "hide them under the data that the service has in the image's `VOLUME`",
+  finds: "hide them, because the service's existing data are mounted over the image's `VOLUME`",
   instead: "the label `skep.image-volumes=keep`, or `discard`",
   check: (change) =>
     change

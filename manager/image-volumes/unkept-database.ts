@@ -50,7 +50,7 @@ export const UNKEPT_DATABASE: ChangeRule = {
     const hasPlace = mountsOf(spec).some((one) => !one.ReadOnly && !isSystemPath(one.Source ?? ""));
     if (database === undefined || hasPlace || !isToldToPersist(change.after, spec)) return [];
     if (!pathsOf(change, service)?.every((path) => isScratch(spec, path))) return [];
-    const text = `${name}: ${database.name} is told to persist its data, but has no volume, and its image has no VOLUME for them. They would end with each task`;
+    const text = `${name}: ${database.name} is told to persist its data, but has no volume, and its image has no VOLUME for them. They would be lost whenever its container is replaced`;
     return [{ text, ahead: `Mount a volume at the folder of its data. ${DISCARD_ADVICE}` }];
   }),
 };

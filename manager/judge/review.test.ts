@@ -174,7 +174,7 @@ test("all rules share one round of questions to a slow node", async () => {
   const answer = through("skep up", world, [db("renamed")]);
   await expect.poll(() => asked).toEqual(["kept", "data"]);
   silence.resolve({ kind: "unknown" });
-  expect((await answer).message).toContain("(Skep could not look inside)");
+  expect((await answer).message).toContain("(Skep could not check its contents)");
   expect(asked).toHaveLength(2);
 });
 

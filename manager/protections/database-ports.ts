@@ -176,7 +176,7 @@ export const CLOSED_PORT: ChangeRule = {
   protects: "a database's clients at public addresses",
   finds: "make a port private that is published with `0.0.0.0`",
   instead: "give the service the label `skep.publish.bind`, or remove that label first",
-  clients: "only `docker stack deploy`, which drops the addresses of its file",
+  clients: "It holds only for `docker stack deploy`, which drops the addresses of its file",
   check: eachService(["file"], ({ asked: spec, stored }, change) => {
     if (!stored || !dropsAddresses(spec, change) || change.before.level < PRIVATE_PORTS_LEVEL)
       return [];
@@ -195,8 +195,8 @@ export const CLOSED_PORT: ChangeRule = {
 
 /**
  * Names the databases' ports that answer everybody, although their specs don't say 0.0.0.0.
- * @notice open-database A database's port answers everybody, though it does not say `0.0.0.0`.
- * @notice private-database The docker CLI's new port of a database answers only private addresses.
+ * @notice open-database A database's port is open to everybody, without an explicit `0.0.0.0`.
+ * @notice private-database A database port from the docker CLI answers only private addresses.
  */
 export function openDatabaseNotices({ tx, now }: Scene): readonly Notice[] {
   return [...tx.all("service")].flatMap((service) =>

@@ -57,7 +57,7 @@ export const SOCKET_FOLDER: ChangeRule = {
   instead: "mount only the files that it needs, or add the label `skep.api=engine`",
   check: eachService(WRITTEN_SPECS, ({ name, asked, stored }, { before }) =>
     addedFolders(before, asked, stored?.spec ?? {}).map((folder) => ({
-      text: `${name} would be root on its node, because the sockets in ${folder} take writes in spite of :ro`,
+      text: `${name} would be root on its node, because the sockets in ${folder} accept writes in spite of :ro`,
       ahead:
         "Mount only the files that the program needs, such as the Docker socket itself. " +
         `To make it root on purpose, give the service the label ${API_LABEL.name}=engine`,

@@ -70,7 +70,7 @@ function protectRollback(
     .map((label) =>
       review.alter({
         name,
-        text: `${name} keeps its present ${label}, because a rollback opens nothing`,
+        text: `${name} keeps its present ${label}, because a rollback never removes a protection`,
         ahead: `To end that protection, set ${label}=${OFF}`,
       }),
     );

@@ -21,7 +21,7 @@ describe.each(RULES)("%s", (label, value) => {
     const before = index();
     for (const send of [(spec) => up([spec]), docker, skepService]) {
       await expect(send(site("web"))).rejects.toThrow(
-        `the label ${label}=${value} (in a file, under deploy.labels). To end it on purpose, set ${label}=off`,
+        `the label ${label}=${value} (in a file, under deploy.labels). To remove that protection, set ${label}=off`,
       );
     }
     await expect(up([site("web", {}, "other.test:80")])).rejects.toThrow("other.test without");

@@ -26,7 +26,7 @@ export const SITE_PROTECTION: ChangeRule = {
   id: "site-protection",
   verdict: "asks",
   protects: "a site's password, allow list and rate limit",
-  finds: "serve the site without one that it has or had",
+  finds: "serve the site without one of these protections that it has or had",
   instead: "give the service that label again, or set it to `off`",
   check: eachService(ALL_SPECS, ({ asked, stored }, change) =>
     lostRules(earlierOf(change), asked, stored),
@@ -55,7 +55,7 @@ function lostRules(
     const text = `${spec.Name} would serve ${sites.join(", ")} without its ${noun}`;
     const kept = own && own.length <= MAX_QUOTED_LENGTH ? `${name}=${own}` : name;
     const keep = `To keep it, give the service the label ${kept} (in a file, under deploy.labels)`;
-    return { text, ahead: `${keep}. To end it on purpose, set ${name}=${OFF}` };
+    return { text, ahead: `${keep}. To remove that protection, set ${name}=${OFF}` };
   });
 }
 

@@ -22,6 +22,6 @@ export function protectSocket(
     const note = `${version.Name} has the whole Docker API again, because the update that limits it did not finish`;
     return { spec: version, notes: [note] };
   }
-  const note = `${version.Name} keeps a read-only Docker socket, because a rollback opens nothing. For the whole API, set ${API_LABEL.name}=full`;
+  const note = `${version.Name} keeps a read-only Docker socket, because a rollback never removes a protection. For the whole API, set ${API_LABEL.name}=full`;
   return { spec: withMonitorSocket(version), notes: [note] };
 }

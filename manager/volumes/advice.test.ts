@@ -115,7 +115,7 @@ test("a backup and a copy of the same minute differ by their seconds, and the ne
   const copies = [copy({ ...at(1_000), holder: {}, copiedMs: 5_000 })];
   const records = recordsWith({ down: "b", copies, backupMs: 31_000 });
   expect(dataChoice(records, [HOME], recoveryAdvice(records, [HOME]))).toEqual({
-    intro: "Go on only if host-b is off for good.",
+    intro: "Continue only if host-b is off for good.",
     alternatives: [
       {
         command: RESTORE,
@@ -153,7 +153,7 @@ test("no data are called the newest while the home may have newer ones", () => {
   const { alternatives } = disputeAdvice(recordsWith({ copies }), ["data"]);
   expect(alternatives.map(({ text }) => text)).toEqual([
     "Use the copy of data on host-c from 1970-01-01 00:00:00 UTC (1.00 KiB).",
-    "Go on with data as it is on host-b.",
+    "Continue with data as it is on host-b.",
     "Start without the data of volume data.",
   ]);
   expect(alternatives.filter(({ loses }) => loses === undefined)).toEqual([]);
@@ -387,7 +387,7 @@ test("advises a replica to start empty, and offers no old copy or backup", () =>
   const state = { copies: [copy({})], backupMs: 500, down: "b", isReplicated: true };
   const records = recordsWith(state);
   expect(dataChoice(records, [HOME], recoveryAdvice(records, [HOME]))).toEqual({
-    intro: "Go on only if host-b is off for good.",
+    intro: "Continue only if host-b is off for good.",
     alternatives: [
       {
         command: "skep volume forget data",

@@ -228,7 +228,7 @@ export function recoveryAdvice(
         ? "To use that"
         : kinds.includes("backup")
           ? "To restore it"
-          : "To go on";
+          : "To continue";
     const when =
       isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
     const text = `${facts.text} ${when}: \`${way.line}\`.`;
@@ -273,7 +273,7 @@ export function disputeAdvice(
       return `To start without it: \`${way.line}\`.`;
     const isAtHome = first?.kind === "home" && decided.every(({ kind }) => kind === "home");
     const what = isAtHome ? `the data on ${hostnameOf(first.node)}` : "it";
-    const goOn = `To go on with ${what}: \`${way.line}\`.`;
+    const goOn = `To continue with ${what}: \`${way.line}\`.`;
     return paragraphOf([describeWay(way).text, goOn]);
   });
   const away = awayText(records, choices);

@@ -79,8 +79,8 @@ export function choiceOf(
   const alternatives = isNew ? [...others, last] : others;
   const down = homes.find(({ nodeId }) => records.nodeOf(nodeId)?.status.state === "down");
   const caution = down
-    ? `Go on only if ${down.hostname} is off for good.`
-    : homes.some(({ fault }) => fault !== undefined) && "Go on only if you can't bring it back.";
+    ? `Continue only if ${down.hostname} is off for good.`
+    : homes.some(({ fault }) => fault !== undefined) && "Continue only if you can't bring it back.";
   const givesUp = alternatives[0]?.loses || homes.some(({ id }) => records.isReplicated(id));
   const text = paragraphOf([intro, givesUp && caution]);
   return { ...(text !== "" && { intro: text }), alternatives };
@@ -112,7 +112,7 @@ function stepOf(records: VolumeRecords, source: Source): Step | undefined {
     case "home":
       if (!isDisputed(records, source.name)) return undefined;
       return {
-        does: `go on with ${name} as it is on ${hostnameOf(source.node)}`,
+        does: `continue with ${name} as it is on ${hostnameOf(source.node)}`,
         loses: `what was written to ${name} on other nodes`,
         isUndated: true,
       };

@@ -33,7 +33,7 @@ export const HELD_TASK: ChangeRule = {
   verdict: "refuses",
   protects: "a running service",
   finds:
-    "keep a task from its data: its constraints or its limit per node would exclude their node, or they are on several nodes",
+    "leave a task unable to reach its data: its constraints or its limit per node would exclude the node that has the data, or the data are on several nodes",
   instead: "first `skep volume move` or `skep volume use`, or the label `skep.volume=follow`",
   check(change) {
     const services = concernedBy(change);
@@ -71,7 +71,7 @@ function concernedBy({ services, written, after: tx, intent }: ClientChange): re
 const CAUSES = {
   split: "a task runs on one node",
   excluded: "its constraints would exclude that node",
-  crowded: "its limit of replicas per node leaves no place there",
+  crowded: "its limit of replicas per node allows no further task there",
 };
 
 interface Hold {

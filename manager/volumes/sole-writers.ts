@@ -112,13 +112,14 @@ export const NODE_ANSWERS: ChangeRule = {
   id: "node-answers",
   verdict: "asks",
   protects: "data with one writer",
-  finds: "give up the tasks of a node that is down, although its machine still answers",
+  finds:
+    "replace the tasks of a node that is down, although its machine still answers and they may still write",
   instead: "start skepd there, or switch the machine off",
   check: ({ before, facts }) =>
     facts(GIVEN_UP_NODES).flatMap((id) => {
       const node = before.get("node", id);
       if (node === undefined || !isAnswering(node)) return [];
-      const ahead = `${SILENCE_IT} and wait 10 s. Go on only if you have stopped its containers`;
+      const ahead = `${SILENCE_IT} and wait 10 s. Continue only if you have stopped its containers`;
       return {
         kind: "node",
         name: hostnameOf(node),

@@ -62,7 +62,7 @@ export interface TargetGroup {
 }
 
 export interface EncryptedNetworks {
-  /** The names of the networks that were plain before the request. */
+  /** The names of the networks that were not encrypted before the request. */
   readonly Networks: readonly string[];
 }
 

@@ -144,7 +144,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("limits", { ...LONG, timeout: 240_00
     write(file({ migrate }));
     await admin.refused(
       "skep up staging --preview a --empty",
-      /could not reach smtp.example.com.*skep preview enable staging --open smtp.example.com/,
+      /tried to reach smtp.example.com.*skep preview enable staging --open smtp.example.com/,
     );
     write(file());
     await admin.ok("skep up staging --preview a --empty");
@@ -187,7 +187,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("limits", { ...LONG, timeout: 240_00
     expect.soft((await admin.try(visit)).stdout).toBe("here\n");
     const doctor = await admin.try("skep network doctor");
     expect.soft(doctor.code, doctor.output).toBe(0);
-    expect.soft((await admin.try("skep status")).output).toMatch(/could not reach shop-media.s3/);
+    expect.soft((await admin.try("skep status")).output).toMatch(/tried to reach shop-media.s3/);
 
     await admin.ok("skep preview enable staging --share RELAY");
     await becomes(ofMail, `${mail}:8025`);

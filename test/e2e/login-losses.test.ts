@@ -41,7 +41,7 @@ describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
     const [retired, lost] = [hosts.node(3), hosts.node(2)];
     const jane = await new Person(hosts, "jane").logIn(retired, ["--role", "read", "--stack", "*"]);
     await shown(root, `skep node retire --yes ${retired.name}`);
-    expect.soft(await shown(jane, "skep node ls")).toContain("so skep goes on through");
+    expect.soft(await shown(jane, "skep node ls")).toContain("so skep continues through");
 
     const [enter, ...words] = [...hosts.enterRouter, process.execPath, ISSUER];
     const child = spawn(enter, [...words, ROUTER_ADDRESS], { stdio: ["ignore", 1, 2, "ipc"] });
@@ -65,8 +65,10 @@ describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
     await logIn(`${retired.address}, ${lost.address}`);
     lost.cut();
     await eventually("a leader is there", WAIT_MS, () => root.ok("skep node ls"));
-    expect.soft(await shown(job.use("skep"), "skep stack ls")).toContain("so skep goes on through");
+    expect
+      .soft(await shown(job.use("skep"), "skep stack ls"))
+      .toContain("so skep continues through");
     await logIn(`${lost.address},${forNew[1]}`);
-    expect.soft(await shown(job, "skep stack ls")).not.toContain("goes on");
+    expect.soft(await shown(job, "skep stack ls")).not.toContain("continues through");
   });
 });

@@ -69,7 +69,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))("restore on 
   test("the service returns with the backup of both volumes when the machine is cut off", async () => {
     home.cut();
     expect(await runIn(manager, "cat /rows/a /files/a")).toBe("saved\nsaved");
-    expect(await statusSays("of writes were lost")).toContain("There is no fencing");
+    expect(await statusSays("of writes were lost")).toContain("Skep can't stop a lost machine");
   });
 
   test("the machine's later writes stay in its old copy", async () => {

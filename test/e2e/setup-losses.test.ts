@@ -45,14 +45,14 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a laptop", { ...LONG, timeout: 900_
     const line = await eventually("a write arrives", WAIT_MS, () =>
       ok("echo x | skep secret create key -"),
     );
-    expect(line).toMatch(/so skep goes on through ssh:\/\/root@[bc]/);
+    expect(line).toMatch(/so skep continues through ssh:\/\/root@[bc]/);
     expect((await sh("skep -H ssh://root@b status")).stdout).not.toMatch(/^ +skep (?!-H)/m);
 
     await ok("skep login jane.dockercontext");
     const ofLogin = await ok("skep node ls");
     for (const text of [line, ofLogin]) await ok(/`(skep context update .*)`/.exec(text)[1]);
     for (const name of ["skep", "skep-jane"]) {
-      expect(await ok(`skep -c ${name} node ls`)).not.toContain("goes on");
+      expect(await ok(`skep -c ${name} node ls`)).not.toContain("continues through");
       await ok(`docker --context ${name} node ls`);
     }
     const list = await ok("cat .config/skep/managers/skep-jane.json");

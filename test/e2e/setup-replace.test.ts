@@ -82,7 +82,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       const index = () => servers.laptop.runOk("curl", "-sf", "-m", "30", "--noproxy", "*", PAGE);
       const before = await index();
       a.powerOff();
-      await ui.until("it changes the manager", () => /goes on through ssh:\S+[bc]/.test(ui.text));
+      await ui.until("it changes the manager", () => /continues through ssh:\S+[bc]/.test(ui.text));
       expect(await eventually("the page is served again", WAIT_MS, index)).toBe(before);
       ui.pressCtrlC();
     });
@@ -115,7 +115,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       ]);
       expect([await fileOf("notes", d), await fileOf("cache", d)]).toEqual(["a\nd", "d"]);
       expect((await sh("skep context")).text).toMatch(/ssh:\/\/root@[bcd]/);
-      expect((await sh("skep status")).text).not.toContain("goes on through");
+      expect((await sh("skep status")).text).not.toContain("continues through");
       expect(await sh(`${command} --yes`)).toEqual({
         code: 0,
         text: expect.stringContaining("Nothing to change"),

@@ -50,7 +50,7 @@ ${rows.join("\n")}
   \`skep.publish.\` or \`skep.backup.\`, and other words for these labels or for a schedule, such as \`skep.basicauth\` and \`skep.schedule\`.
 - **Another \`skep.*\` label** is accepted with a warning, and has no effect. \`docker stack deploy\` prints no warnings for a
   service that it creates; \`skep stack deploy\` prints this one.
-- **What a service has already** is never refused or respelled. An earlier version may have stored a value, a name or a place
+- **What a service has already** is never refused or normalized. An earlier version may have stored a value, a name or a place
   that has no effect. It stays without effect until you change it, and each update warns of it. The exception is an unknown time
   zone: that job has no scheduled runs until you correct it.
 

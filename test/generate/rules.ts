@@ -29,10 +29,7 @@ function tableOf(rules: readonly Rule<never>[]): string {
       clients === undefined ? finds : `${finds}. ${clients}`,
       instead,
     ]);
-  return table(
-    ["rule", "verdict", "protects", "the change would", "the way ahead without a yes"],
-    rows,
-  );
+  return table(["rule", "verdict", "protects", "the change would", "what to do instead"], rows);
 }
 
 export function renderRulesReference(): string {
@@ -41,15 +38,15 @@ export function renderRulesReference(): string {
 <!-- \`npm run generate\` writes this page from the tables of rules. Do not edit it. -->
 
 Skep checks each change against these rules before it makes any part of it, and reports all *findings* at once. A rule that *asks*
-needs a yes. No yes passes a rule that *refuses*. [\`skep diff\`](../guides/plan.md#findings) lists the findings of a deploy beforehand.
+needs your confirmation. A rule that *refuses* can't be overridden. [\`skep diff\`](../guides/plan.md#findings) lists the findings of a deploy beforehand.
 
 | who makes the change | if a rule asks |
 |---|---|
-| \`skep\` in a terminal, and the web page | Skep shows all findings, and a yes accepts exactly those. If another has appeared meanwhile, nothing changes, and Skep asks again |
+| \`skep\` in a terminal, and the web page | Skep shows all findings, and your confirmation accepts exactly those. If another has appeared meanwhile, nothing changes, and Skep asks again |
 | \`skep\` in a script, or with the variable \`CI\` set, except to \`false\` or \`0\` | Skep refuses. \`--accept RULE\` accepts what one rule finds, and can be repeated or have commas. \`--yes\` accepts all |
 | \`skep\` with \`--careful\`, or under [the setting \`careful\`](../guides/operations.md#settings) | as in a script, also in a terminal |
-| the API | The leader refuses, with \`reason.kind\` \`guarded\` and all findings in \`reason.findings\`. \`accept=a,b\` in the query names the leader's rules, or the \`ID\`s of findings. \`guard=accept\` accepts all, and \`guard=refuse\` only chooses the advice and the outcomes of \`skep\` |
-| the docker CLI | The leader refuses, and names the way ahead that this client has |
+| the API | The leader refuses, with \`reason.kind\` \`guarded\` and all findings in \`reason.findings\`. \`accept=a,b\` in the query names the leader's rules, or the \`ID\`s of findings. \`guard=accept\` accepts all, and \`guard=refuse\` says that the client can ask its user, and gets the advice and results of \`skep\` |
+| the docker CLI | The leader refuses, and says how to proceed with this client |
 
 Accepted findings come back as warnings. \`--accept\` takes a finding's \`ID\` too, which stays the same while the harm does.
 

@@ -119,7 +119,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
   });
 
   test("shows the doubts of a 0.7.0 manager, and accepts all once they are confirmed", async () => {
-    const doubts = ["mail_queue: several tasks split the data"];
+    const doubts = ["mail_queue: its tasks would not all see the same data"];
     const json = { message: "nothing was changed", reason: { kind: "guarded", doubts } };
     await page.route(/guard=refuse$/, (route) => route.fulfill({ status: 400, json }), {
       times: 1,
@@ -127,7 +127,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await press("Scale");
     await page.getByRole("spinbutton", { name: "Replicas" }).fill("8");
     await press("Scale to 8");
-    await page.getByRole("alert").getByText("split the data").waitFor();
+    await page.getByRole("alert").getByText("not all see the same data").waitFor();
     expect([server.calls, await seriousProblems(page)]).toEqual([[], []]);
     await press("Scale to 8 anyway");
     await page.getByRole("dialog").waitFor({ state: "detached" });

@@ -27,7 +27,7 @@ export function keepGuard({
   const failed = new RepeatedWarning(
     logger,
     () => clock.now(),
-    "cannot guard the metrics port yet",
+    "cannot restrict access to the metrics port yet",
   );
   let nodes: readonly NodeAddress[] = [];
   const reconciler = new Reconciler({

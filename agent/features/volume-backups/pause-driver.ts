@@ -174,7 +174,9 @@ export class Pauser {
         ? failure(
             `the last pass took longer than the ${limitMs / 1000} s that the tasks may be paused. Raise the label skep.backup.pause`,
           )
-        : failure(`the pause failed: ${complaint.trim() || "its guard was ended"}`);
+        : failure(
+            `the pause failed: ${complaint.trim() || "the process that limits the pause was killed"}`,
+          );
     const broken = new AbortController();
     void exit.then((code) => broken.abort(errorOf(code)));
     abortWith(broken, [signal]);

@@ -16,5 +16,6 @@ export async function setEncryption(context: CliContext, Encrypted: boolean): Pr
   const { Spec } = await api.call("/swarm");
   if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
   await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
-  if (!Encrypted) context.note("Networks that are encrypted stay so. New ones will be plain.\n");
+  if (!Encrypted)
+    context.note("Existing networks stay encrypted. New ones will not be encrypted.\n");
 }

@@ -149,7 +149,8 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     },
   },
   careful: {
-    about: "Whether skep refuses a guarded change in a terminal too, instead of asking",
+    about:
+      "Whether skep refuses a change that needs confirmation, instead of asking in an interactive terminal",
     values: ON_OFF,
     read: fromSpec(({ ClientDefaults }) => onOff(ClientDefaults?.Careful)),
     write: (context, value) => setCareful(context, value === "on"),
@@ -235,7 +236,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     })),
   },
   "snapshot-interval": {
-    about: "How many entries of the managers' log lie between two snapshots",
+    about: "How many entries the managers' log gets between two snapshots",
     values: "A number of at least 1",
     read: fromSpec(({ Raft }) => Raft?.SnapshotInterval),
     write: toSpec(

@@ -73,7 +73,7 @@ export function registerAccess(program: Command, context: CliContext): void {
   access
     .command("confirm")
     .description("Show the logins that wait after a restore, and let them in again")
-    .option("--yes", "Don't ask on a terminal")
+    .option("--yes", "Don't ask for confirmation")
     .action((options: GuardOptions) => confirmLogins(context, options));
   access
     .command("whoami")

@@ -56,7 +56,7 @@ async function logIn(context: CliContext, source: string, options: LoginOptions)
     throw usageError("--name", name, "two or more letters, digits or _.+-, other than default");
   }
   if (hasContext(name, env) && !isSameCluster(name, login)) {
-    const message = `docker has a context "${name}" that leads elsewhere`;
+    const message = `docker has a context "${name}" that points to another server`;
     throw new CliError(
       EXIT.usage,
       `${message}. Choose another with --name, or remove that context`,

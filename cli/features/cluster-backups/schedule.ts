@@ -85,7 +85,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
   backup
     .command("now")
     .summary("Back up the cluster to the schedule's repository now")
-    .description("Back up the cluster to the schedule's repository. After Ctrl-C it goes on.")
+    .description("Back up the cluster to the schedule's repository. After Ctrl-C it continues.")
     .option("--node <manager>", "The manager that runs restic. Default: the one of the last backup")
     .option("-d, --detach", "Return when the backup has begun; it runs in the background")
     .addOption(

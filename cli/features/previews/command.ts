@@ -60,9 +60,9 @@ export function registerPreviews(program: Command, context: CliContext): void {
       "Let previews reach a host, *.DOMAIN, an address, a subnet, or all",
       gather,
     )
-    .option("--open-rm <host>", "Take an --open back", gather)
+    .option("--open-rm <host>", "Undo an --open", gather)
     .option("--share <variable>", "Let previews reach the hosts in it; can be repeated", gather)
-    .option("--share-rm <variable>", "Take a --share back", gather);
+    .option("--share-rm <variable>", "Undo a --share", gather);
   withGrants(withGrants(enable, "", PREVIEW_GRANT_KINDS), "-rm", PREVIEW_GRANT_KINDS)
     .option("--json", "Print the settings as JSON")
     .action((stack: string, options: EnableOptions) => enablePreviews(context, stack, options));

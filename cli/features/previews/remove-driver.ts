@@ -7,7 +7,7 @@ import { type CliContext, warn } from "../../context/context.ts";
 import { pollPatiently } from "../../context/follow-progress.ts";
 
 const REMOVAL_MS = 5 * 60_000;
-const GOES_ON = "The cluster goes on with the removal, and `skep preview ls` shows it";
+const GOES_ON = "The cluster continues with the removal, and `skep preview ls` shows it";
 
 export function listPreviews({ api, signal }: CliContext): Promise<readonly PreviewReport[]> {
   return api().call(PREVIEWS_PATH, { signal });

@@ -32,7 +32,7 @@ export function registerStatus(program: Command, context: CliContext): void {
   program
     .command("status")
     .description("Say whether all is well; if not, what is wrong, why, and the next step")
-    .option("-w, --watch", "Go on until Ctrl-C; a pipe gets only the changes")
+    .option("-w, --watch", "Keep watching until Ctrl-C; a pipe gets only the changes")
     .option("--json", "Print the API's list of problems; with --watch, one line for each change")
     .addOption(verbose.conflicts(["watch", "without"]))
     .addOption(failOn.choices(SEVERITIES).default("warning"))

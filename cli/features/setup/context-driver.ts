@@ -33,7 +33,7 @@ export function localContextOf(context: CliContext, plan: Plan, wanted?: string)
   const chosen = chooseContext(managers, contextHosts(env), wanted);
   const manager = managers.find(({ login }) => login === chosen?.login);
   if (chosen === undefined || manager === undefined) {
-    const message = `--name: docker has a context "${wanted}" that leads elsewhere`;
+    const message = `--name: docker has a context "${wanted}" that points to another server`;
     throw new CliError(EXIT.usage, `${message}. Choose another name, or remove that context`);
   }
   const { name, host, exists } = chosen;

@@ -45,7 +45,7 @@ export function registerCertificates(http: Command, context: CliContext): void {
     .option("--no-self-check", "Don't, because the managers can't reach the sites' addresses")
     .option("--retry", "Try failed orders again at once, as far as the CA's limits allow")
     .addOption(
-      new Option("--off", "Forget the account; its certificates stay until they end").conflicts([
+      new Option("--off", "Forget the account; its certificates stay until they expire").conflicts([
         ...CHANGES,
       ]),
     )

@@ -11,7 +11,8 @@ import { isOwnFailure } from "../../waiting/own-failure.ts";
 import { describeRollback } from "./commands.ts";
 
 const DATA_STAYS = "Migrations and other changes of data are not undone.";
-const BY_HAND = "Only a rollback that you start takes a yes: see `skep stack rollback --help`.";
+const BY_HAND =
+  "You can confirm that only in a rollback that you start yourself: see `skep stack rollback --help`.";
 
 /** Always throws, because the deploy has failed even if the version before runs again. */
 export async function undoDeploy(

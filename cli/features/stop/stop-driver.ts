@@ -24,7 +24,10 @@ export interface StopOptions extends GuardOptions {
 }
 
 export function discardOption(): Option {
-  return new Option("--discard-anon-volumes", "Go on if the data of an anonymous volume are lost");
+  return new Option(
+    "--discard-anon-volumes",
+    "Continue even if the data of an anonymous volume would be lost",
+  );
 }
 
 /** Prints a line for each service that changes. */

@@ -35,7 +35,7 @@ export function registerBackup(volume: Command, context: CliContext): void {
     .summary("Back up a volume now")
     .description(
       "Back up a volume now, with the other volumes of its task, as its service's labels say. " +
-        "After Ctrl-C the backup goes on.",
+        "After Ctrl-C the backup continues.",
     )
     .argument("[volume]")
     .addOption(stackOption().conflicts(MODES))

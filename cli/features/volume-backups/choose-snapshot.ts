@@ -48,7 +48,7 @@ export function doubtOf(
   { ReliesOnDump = false }: SnapshotList,
 ): { readonly text: string; readonly isRisky: boolean } | undefined {
   const subject = `snapshot ${shortSnapshotId(ID)} of ${volume}`;
-  const torn = "paused no task, so its files may not fit each other";
+  const torn = "paused no task, so its files may be inconsistent";
   if (!hasOnlyDump(How, ReliesOnDump))
     return How === "live" ? { text: `${subject} ${torn}`, isRisky: false } : undefined;
   const command = sh`skep volume extract ${volume} PATH --snapshot ${shortSnapshotId(ID)}`;

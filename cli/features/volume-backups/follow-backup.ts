@@ -28,7 +28,7 @@ export async function followBackup(
   const { signal } = context;
   const shows = name === CLUSTER_REPOSITORY ? "`skep backup schedule`" : "`skep volume ls`";
   try {
-    return await pollPatiently(context, `the backup goes on: see ${shows}`, {
+    return await pollPatiently(context, `the backup continues: see ${shows}`, {
       ask: () => context.api().call(route, { query: { name, run }, signal }),
       until: ({ State }) => State === "done" || State === "failed",
       meanwhile: ({ State, DoneBytes = 0, TotalBytes = 0, Message }) => {
@@ -42,7 +42,7 @@ export async function followBackup(
   } catch (error) {
     if (!signal.aborted) throw error;
     const cancel = backupCommand(name, "cancel");
-    throw new CliError(EXIT.interrupted, `the backup goes on; \`${cancel}\` ends it`);
+    throw new CliError(EXIT.interrupted, `the backup continues; \`${cancel}\` ends it`);
   } finally {
     show("", "");
   }

@@ -342,7 +342,10 @@ async function restoreStack(
     const others = volumes.filter((one) => one !== folder).map(({ Name }) => Name);
     const next = `\`${sh`skep volume restore ${folder.Name}`}\` says how to restore it with restic`;
     const rest = others.length === 0 ? "" : `. Restore the others by name: ${others.join(" ")}`;
-    throw new CliError(EXIT.failed, `--stack: ${folder.Name} is no plain volume. ${next}${rest}`);
+    throw new CliError(
+      EXIT.failed,
+      `--stack: ${folder.Name} is a folder, or is not stored on a single node. ${next}${rest}`,
+    );
   }
   const groups: (readonly Chosen[])[] = [];
   for (const ofHome of Map.groupBy(volumes, ({ NodeID }) => NodeID).values()) {

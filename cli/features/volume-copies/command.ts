@@ -58,11 +58,13 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .usage("[options] <volume...> <node>")
     .argument("<words...>", "One or more volumes or folders, and then the node")
     .option("--copy <id>", "Which of the node's copies, if it has several; can be repeated", gather)
-    .option("-d, --detach", "Return at once; the change goes on in the background")
+    .option("-d, --detach", "Return at once; the change continues in the background")
     .action((words: string[], options: UseOptions) => use(context, words, options));
   withAccept(volume.command("discard"))
     .summary("Delete the old copies of a volume")
-    .description("Delete a volume's old copies, or one of its copies. On a terminal it asks first.")
+    .description(
+      "Delete a volume's old copies, or one of its copies. In an interactive terminal, it asks for confirmation.",
+    )
     .argument("<volume>")
     .option("--copy <id>", "Delete only this copy; can be repeated", gather)
     .option("-y, --yes", YES_HELP)
@@ -74,7 +76,7 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .summary("Delete a volume that no service uses")
     .description(
       "Delete an unused volume on the node that has it. Its old copies and its backups stay. " +
-        "On a terminal it asks first.",
+        "In an interactive terminal, it asks for confirmation.",
     )
     .argument("<volume...>")
     .option("--node <node>", "Which node's volume, if several have one. Default: the home")

@@ -43,7 +43,7 @@ export function registerMoves(volume: Command, context: CliContext): void {
     .argument("[node]")
     .option("--dry-run", "Check both nodes and print what would move; stop nothing")
     .option("-d, --detach", "Return at once; the volume moves in the background")
-    .option("--cancel", "Give up the volume's move, also one that Skep began automatically")
+    .option("--cancel", "Cancel the volume's move, also one that Skep began automatically")
     .option("--json", "Print the move's last state as JSON")
     .action(async (name: string, node: string | undefined, options: MoveOptions) =>
       move(context, await fullVolumeName(context, name), node, options),

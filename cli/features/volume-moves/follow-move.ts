@@ -17,7 +17,7 @@ export async function followMove(context: CliContext, first: MoveReport): Promis
   const progress = new MoveProgress();
   let move = first;
   const { signal } = context;
-  const hint = "the move goes on when the managers are back: see `skep volume moves`";
+  const hint = "the move continues when the managers are back: see `skep volume moves`";
   const ask = (): Promise<MoveReport> => context.api().call(`${MOVES_PATH}/${move.ID}`, { signal });
   const meanwhile = (next: MoveReport): void => {
     move = next;
@@ -77,7 +77,7 @@ export function cancelMove(context: CliContext, subject: string): Promise<MoveRe
 
 async function interrupt(context: CliContext, move: MoveReport): Promise<CliError> {
   context.finishFirst();
-  const goesOn = "the move goes on; `skep volume moves` shows it";
+  const goesOn = "the move continues; `skep volume moves` shows it";
   try {
     await cancelMove(context, move.ID);
     const left = move.From === "" ? "nothing was changed" : `the home is still ${move.From}`;

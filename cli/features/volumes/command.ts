@@ -22,7 +22,7 @@ const PATH = "/skep/v1/volumes";
 export function registerVolume(program: Command, context: CliContext): void {
   const volume = program
     .command("volume")
-    .description("Manage the homes of local volumes and folders");
+    .description("Manage local volumes and folders, and the nodes that store them (their homes)");
   withOutput(
     volume
       .command("ls")
@@ -60,7 +60,7 @@ export function registerVolume(program: Command, context: CliContext): void {
     .action((typed: string[], options: GuardOptions) => actOn(context, "forget", typed, options));
   volume
     .command("leave")
-    .summary("Let the next deploy go on without a volume's data")
+    .summary("Let the next deploy leave a volume's data behind")
     .description(
       "Accept that the next change of each service that has the volume leaves its data behind. " +
         "Nothing is deleted, and no task stops. A folder's name is its path.",

@@ -124,7 +124,8 @@ function keepsAnonymous(scope: ServiceScope, { target }: VolumeUse, at: number):
   const keeps = mounts.some((one) => one.Target === target && one.Type === "volume" && !one.Source);
   // The managers give a single replica's volume the name that it has.
   if (keeps && hasSeveralTasks(service)) {
-    const message = "the service runs with an anonymous volume, whose data ends with its task";
+    const message =
+      "the service runs with an anonymous volume, whose data are lost when the container is replaced";
     say("notice", ["volumes", at], `${message}. Give the volume a name to keep new data`);
   }
   return keeps;
@@ -160,7 +161,9 @@ function borrowedMounts(scope: ServiceScope, way: readonly string[]): readonly M
     );
     if (mounts.length === 0 || hasSeveralTasks(service)) {
       const why =
-        mounts.length === 0 ? "the file gives it no volume that lasts" : "it has several tasks";
+        mounts.length === 0
+          ? "the file gives it no volume that outlives its container"
+          : "it has several tasks";
       say("refused", path, `${entry}: ${why}. Name the volume in both services`);
     }
     return mounts.map((mount) => ({

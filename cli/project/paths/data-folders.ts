@@ -127,7 +127,7 @@ export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): string | 
   ].filter((step) => step !== undefined);
   return (
     `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, ` +
-    `write that path into the file. To go on without them: ${steps.join(" && ")}`
+    `write that path into the file. To continue without them: ${steps.join(" && ")}`
   );
 }
 

@@ -79,7 +79,7 @@ const ATTACHMENT: Fields = {
 const VOLUME_USE = within({
   type: appliedSo("`npipe` and `cluster` are refused"),
   source: appliedSo(
-    "see [paths](../guides/compose.md#paths); an anonymous volume gets a lasting name",
+    "see [paths](../guides/compose.md#paths); an anonymous volume gets a name, so that its data survive the container",
   ),
   ...applied("target read_only consistency"),
   bind: within({

@@ -31,5 +31,5 @@ function overriddenNetworks(tx: ReadTx, spec: ServiceSpec): readonly string[] {
     tx.get("network", id as NetworkId)?.spec.Internal === true;
   if (targets.length === 0 || !targets.every(isInternal) || !joinsIngress(spec)) return [];
   const cause = publishesIngress(spec) ? "ingress ports" : "routes";
-  return [`its networks are internal, but its ${cause} give it a way in and a way out`];
+  return [`its networks are internal, but its ${cause} let traffic in and out`];
 }

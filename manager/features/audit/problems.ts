@@ -17,8 +17,8 @@ export function fullAuditFindings({ tx, now }: Scene): readonly Finding[] {
     key: "full-audit",
     kind: "full-audit",
     severity: "warning",
-    title: "The audit is full, and has cut records before their time",
-    cause: `It has shortened or removed the newest records of ${namesOf(names)}, who took the most room.`,
+    title: "The audit log is full, and has shortened or removed records early",
+    cause: `It has shortened or removed the newest records of ${namesOf(names)}, who used the most space.`,
     startedMs: losses[0].atMs,
     next: {
       text: "See what has filled it. If that is ordinary work, save the records, and keep them for less time with `skep audit --keep`.",

@@ -31,7 +31,7 @@ test("a volume with data and without the label takes the headline, until it says
   expect(state().notices).toMatchObject([
     { kind: "no-backup", title: "The volume data has no backup off its machine" },
   ]);
-  expect(notices()[0]).toMatch(/Give db the label skep.backup=@daily, or .*none.* An admin gives/);
+  expect(notices()[0]).toMatch(/Give db the label skep.backup=@daily, or .*none.* An admin sets/);
   await cluster.update("db", { Labels: { "skep.backup": "none" } });
   expect(notices()).toEqual([]);
 });

@@ -60,7 +60,7 @@ function serviceNames(volumes: Some): string {
 }
 
 function placeStep(volumes: Some, tx: ReadTx): string {
-  return `An admin gives backups a place with \`${openPlaceCommand(tx, volumes[0]?.service.owner)}\`.`;
+  return `An admin sets where backups are stored with \`${openPlaceCommand(tx, volumes[0]?.service.owner)}\`.`;
 }
 
 const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx) => string>> = {
@@ -71,7 +71,7 @@ const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx)
     return volumes.some(lacksPlace) ? `${step} ${placeStep(volumes, tx)}` : step;
   },
   mount: (volumes) =>
-    `A backup leaves out a plain bind mount. Deploy ${serviceNames(volumes)} with \`skep up\`, where a mount with type: bind needs ` +
+    `This kind of bind mount gets no backup. Deploy ${serviceNames(volumes)} with \`skep up\`, where a mount with type: bind needs ` +
     "bind.create_host_path: true. Or add the mount again with " +
     "`skep service update --mount-add` and the option bind-create-src. If the data need no backup, set the label skep.backup=none.",
   home: (volumes) =>

@@ -64,13 +64,14 @@ export const BACKUP_PASSWORD: ChangeRule = {
   id: "backup-password",
   verdict: "asks",
   protects: "the stacks' backups",
-  finds: "give the cluster's backups another password, from which those of the stacks derive",
+  finds:
+    "change the password of the cluster's backups, from which the stacks' backup passwords are derived",
   instead: "keep the password, or first run `restic key add` on each repository and accept",
   check: ({ written, before: earlier, after: tx }) =>
     written.flatMap(({ table, before, after }) => {
       if (table !== "clusterBackup" || before === undefined || after === undefined) return [];
       if (passwordOf(earlier, before.secrets) === passwordOf(tx, after.secrets)) return [];
-      const ahead = "Go on only if each has it";
+      const ahead = "Continue only if each has it";
       return stacksAtStake(tx, after.secrets).map((text) => ({
         kind: "cluster",
         name: "backups",

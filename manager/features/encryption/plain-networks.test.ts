@@ -20,7 +20,7 @@ function noticesOf(changes) {
   return plainNetworkNotices({ tx: { all: (kind) => rows[kind], by: (kind) => rows[kind] } });
 }
 
-test("names the plain networks between public addresses, and the command that encrypts them", () => {
+test("names the unencrypted networks between public addresses, and the command that encrypts them", () => {
   const [{ title, text }] = noticesOf({});
   expect(title).toBe("The networks ingress and shop are not encrypted between public addresses");
   expect(String(text)).toContain("`skep settings set network-encryption on`");

@@ -23,7 +23,7 @@ export function plainNetworkNotices({ tx }: Pick<Scene, "tx">): readonly Notice[
   const subject = plainNetworks.length === 1 ? `network ${names} is` : `networks ${names} are`;
   const title = `The ${subject} not encrypted between public addresses`;
   const trust = "`skep settings set trusted-links RANGES`";
-  const text = `${title}: whoever is on the way to ${namesOf(exposed, "or")} can read and forge the traffic. ${ENCRYPT_COMMAND} encrypts it, and restarts no task. If you trust those links, say so with ${trust}.`;
+  const text = `${title}: anyone on the network path to ${namesOf(exposed, "or")} can read and forge the traffic. ${ENCRYPT_COMMAND} encrypts it, and restarts no task. If you trust those links, say so with ${trust}.`;
   return [
     { kind: "plain-networks", title, command: ENCRYPT_COMMAND, text, services: [], nodes: [] },
   ];

@@ -16,7 +16,7 @@ import { hasOwnData } from "../../volumes/mounts/records.ts";
 
 /**
  * @notice inherited-volume A new service has got the data that a removed one left in a `VOLUME`.
- * @notice kept-scratch A service keeps a scratch `VOLUME`, and so waits for its node.
+ * @notice kept-scratch A service keeps a temporary `VOLUME` such as `/tmp`, so it can't fail over.
  */
 export function imageVolumeNotices({ tx, now }: Scene): readonly Notice[] {
   return [...tx.all("service")].filter(hasOwnData).flatMap((service) => {
@@ -41,7 +41,7 @@ function keptScratchText({ spec }: Service): string | undefined {
   if (paths.length === 0 || !isAllScratch) return undefined;
   return (
     `${spec.Name} keeps its image's VOLUME ${namesOf(paths)}, and so waits for that node if it is down. ` +
-    `If no VOLUME of the image holds data, the label ${IMAGE_VOLUMES_LABEL.name}=discard frees the service. ` +
+    `If no VOLUME of the image holds data, the label ${IMAGE_VOLUMES_LABEL.name}=discard lets it fail over. ` +
     `To keep the files, set ${IMAGE_VOLUMES_LABEL.name}=keep.`
   );
 }

@@ -86,7 +86,7 @@ function placesOfParent(tx: ReadTx, parent: string): readonly Place[] {
   return [...ofServices, ...ofFiles];
 }
 
-/** @notice blocked-hosts In the last hour, a preview has looked up hosts that are not open. */
+/** @notice blocked-hosts In the last hour, a preview has tried to reach hosts that are not open. */
 export function blockedHostNotices({ tx, views }: Scene): readonly Notice[] {
   const reports = [...(views.read(BLOCKED_HOSTS)?.values() ?? [])].flatMap((rows) => [...rows]);
   return [...Map.groupBy(reports, ([owner]) => owner)].flatMap(([owner, rows]) => {
@@ -102,7 +102,7 @@ export function blockedHostNotices({ tx, views }: Scene): readonly Notice[] {
     if (names.length === 0) return [];
     const open = sh`skep preview enable ${parent} --open ${names}`;
     const text =
-      `The preview ${stack.id} has no way out, and could not reach ${names.join(", ")}. ` +
+      `The preview ${stack.id} was blocked when it tried to reach ${names.join(", ")}. ` +
       `An admin opens what previews may use: \`${open}\``;
     const services = ownedBy(tx, "service", owner).map(serviceSubject);
     return { kind: BLOCKED_HOSTS_NOTICE, text, services, nodes: [], owner };

@@ -89,7 +89,7 @@ test("the removal of a lost node resolves nothing while its service is down", as
   ]);
   expect(own(cluster)[0].next.text).toBe(
     "Skep can offer no copy or backup of it now. If the removed machine still has it, join that " +
-      "machine again. To start afresh, which gives up its data: " +
+      "machine again. To start again without its data: " +
       "`skep service update --detach --constraint-rm node.id==d shop && skep volume forget data`.",
   );
   expect(await cluster.act("forget-volumes", { Names: ["data"] })).toEqual([]);

@@ -71,7 +71,7 @@ function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] 
     gauge("skep_service_state", "1 for the state that `skep status` shows.", states),
     gauge(
       "skep_service_ok",
-      "1 for a service that is well, asleep, or has ended as it should.",
+      "1 for a service that is healthy, asleep, or has ended as it should.",
       oks,
     ),
   ];

@@ -63,7 +63,7 @@ export function unfitReasons({ id, spec }: Described): readonly string[] {
       named.some(({ writes }) => writes) &&
       "it has no backups. Give it a schedule in the label skep.backup",
     settings?.pauseMs === 0 &&
-      "its backups pause no task, so their files may not fit each other. Set skep.backup.pause=1m",
+      "its backups pause no task, so their files may be inconsistent. Set skep.backup.pause=1m",
   ].filter((reason) => typeof reason === "string");
 }
 

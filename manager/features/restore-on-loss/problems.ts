@@ -120,12 +120,12 @@ function faultFinding(scene: Scene, one: Assessment): Finding | undefined {
     consequences: [
       {
         text: facts.isLost
-          ? `${services} must wait for a person, because ${home} is lost`
-          : `If ${home} is lost, ${services} must wait for a person`,
+          ? `${services} must wait for a manual restore, because ${home} is lost`
+          : `If ${home} is lost, ${services} must wait for a manual restore`,
       },
     ],
     next: facts.isLost
-      ? { text: "Choose the data to go on with.", command: sh`skep volume ls` }
+      ? { text: "Choose which data to continue with.", command: sh`skep volume ls` }
       : remedyFor(verdict, one),
   };
 }
@@ -158,13 +158,13 @@ function lossSentences({ sourceHostname: from, loss }: Restore, endMs: Instant):
   const lacks = `The backup lacks what was written from ${formatSecond(loss.fromMs)} until`;
   if (endMs > lastSignOf(loss)) {
     return (
-      `${lacks} ${formatSecond(endMs)}. There is no fencing: ${from} took writes after it was lost at ${formatSecond(lastSignOf(loss))}, ` +
+      `${lacks} ${formatSecond(endMs)}. Skep can't stop a lost machine: ${from} took writes after it was lost at ${formatSecond(lastSignOf(loss))}, ` +
       "and only its old copy has them."
     );
   }
   return (
     `${lacks} ${from} was lost at ${formatSecond(endMs)}. ` +
-    `There is no fencing: if ${from} was only cut off, or only its skepd had failed, it may have taken later writes too, and only its old copy has them.`
+    `Skep can't stop a lost machine: if ${from} was only cut off, or only its skepd had failed, it may have taken later writes too, and only its old copy has them.`
   );
 }
 
@@ -174,7 +174,8 @@ function newsFinding(scene: Scene, move: Restore): Finding {
   return {
     ...about(scene, `restored ${move.id}`, names),
     title: `Skep has restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss, endMs)} are lost`,
-    outlook: "Skep goes on with the restored data. You need to act only if the lost writes matter.",
+    outlook:
+      "Skep continues with the restored data. You need to act only if the lost writes matter.",
     cause: lossSentences(move, endMs),
     startedMs: move.releasedMs ?? scene.now,
     consequences: [],

@@ -141,7 +141,7 @@ function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string
     const replace = sh`docker service update --force ${spec.Name ?? ""}`;
     return running.some(isOnIngress)
       ? `its tasks run, but no edge reaches their port ${taskPortsOf(spec).join(" or ")}`
-      : `its tasks are older than its routes. Replace them: ${replace}`;
+      : `its tasks started before it became a site, so no edge can reach them. Replace them: ${replace}`;
   }
   const [next] = wanted;
   if (next === undefined) return "the service has no tasks";

@@ -30,6 +30,7 @@ export const HTTP_ROUTES: readonly Route[] = [
     path: "/skep/v1/http/trust",
     access: "admin",
     handler: acting("set-http-trust"),
-    about: "Replaces the proxies whose word about a visitor the edges believe (`skep http trust`).",
+    about:
+      "Replaces the proxies that the edges trust to report a visitor's address (`skep http trust`).",
   },
 ];

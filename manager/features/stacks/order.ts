@@ -45,7 +45,7 @@ export const OVERTAKEN: ChangeRule = {
   verdict: "refuses",
   protects: "a colleague's change",
   finds: "undo a deploy, an update, a stop, a pause or a scaling that began after this deploy",
-  instead: "deploy again, to overrule it",
+  instead: "deploy again, to override that change",
   reason: "overtaken",
   check: ({ facts }) => facts(CONFLICTS),
 };
@@ -234,7 +234,7 @@ export function withLaterScaling(
 /** One conflict of a service says it all, so they have one id. */
 function overtakenBy(command: StackCommand, name: string, deed: string): Harm {
   const text = `${describe(command)} has ${deed}`;
-  return { name, text, essence: "", ahead: "To overrule it, deploy again" };
+  return { name, text, essence: "", ahead: "To override it, deploy again" };
 }
 
 /**

@@ -202,7 +202,7 @@ function parseSeen(service: string, { Paths, Container }: TypeOf<typeof SEEN>): 
     (path) => parseVolumePaths([path])[0] !== path,
   );
   if (wrong !== undefined) {
-    refuse(`SeenVolumes[${show(service)}]`, `${show(wrong)}: expected a plain absolute path`);
+    refuse(`SeenVolumes[${show(service)}]`, `${show(wrong)}: expected a normalized absolute path`);
   }
   return { ...(Paths && { Paths }), ...(Container && { Container: { TaskID, Volumes } }) };
 }

@@ -32,7 +32,7 @@ export const STOP_RULES: readonly ChangeRule[] = [
     id: "anonymous-volumes",
     verdict: "asks",
     protects,
-    finds: "end containers whose volumes Skep can't keep, or can't see",
+    finds: "remove containers whose volumes Skep can't keep, or can't see",
     instead: "mount a volume there, or add `--discard-anon-volumes`",
     check: finding(({ kind }) => kind === "guard"),
   },
@@ -48,7 +48,8 @@ export const STOP_RULES: readonly ChangeRule[] = [
     id: "unseen-volumes",
     verdict: "refuses",
     protects,
-    finds: "risk them by such a command while their node does not answer",
+    finds:
+      "risk losing them by `skep stop`, `start`, `restart` or `down` while their node does not answer",
     instead: "wait for the node, or add `--discard-anon-volumes`",
     code: "UNAVAILABLE",
     check: finding(({ kind, isSilent }) => kind === "refuse" && isSilent),

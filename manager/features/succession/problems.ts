@@ -37,7 +37,7 @@ function successorFindings({ views, now }: Scene): readonly Finding[] {
     severity: "critical",
     title: `A second cluster runs at ${addr}`,
     cause:
-      `It was ${madeBy({ isRestore })} at ${formatMinute(atMs)}. This cluster goes on, because it ` +
+      `It was ${madeBy({ isRestore })} at ${formatMinute(atMs)}. This cluster keeps running, because it ` +
       "may have had its quorum then, or was told to resume.",
     startedMs: now,
     consequences: [TWO_COPIES],
@@ -86,13 +86,13 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
   const common = { ...NOTHING, key: "second-cluster former", startedMs: atMs, nodes: subjects };
   const made = succession
     ? `This cluster was ${madeBy(succession)} at ${formatMinute(atMs)}.`
-    : "Raft has no such member, as after --force-new-cluster.";
+    : "This cluster no longer has those managers, as after --force-new-cluster.";
   if (managing.length > 0) {
     const finding: Finding = {
       ...common,
       severity: "critical",
       title: `The old cluster still runs at ${namesOf(managing.map(({ addr }) => addr))}`,
-      cause: `${made} The old managers go on, as they do if they had their quorum then, or run a Skep that is too old.`,
+      cause: `${made} The old managers keep running, as they do if they had their quorum then, or run a Skep that is too old.`,
       consequences: [TWO_COPIES],
       next: {
         text: `If this cluster is a rehearsal, switch its machines off. Otherwise switch the old managers off. ${MERGE}`,
@@ -107,7 +107,7 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
     ...common,
     severity: "warning",
     title: `The old ${nodes.length === 1 ? "manager" : "managers"} ${names} may still exist`,
-    cause: `${made} An old manager that can't reach this cluster would go on with the old one.`,
+    cause: `${made} An old manager that can't reach this cluster would keep running the old one.`,
     consequences: [],
     next: { text: adviceFor(tx, nodes), command: sh`skep node ls` },
   };

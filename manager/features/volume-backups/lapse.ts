@@ -31,7 +31,7 @@ import { settingsOf } from "./labels.ts";
 type Described = Pick<Service, "id" | "spec" | "migration">;
 
 export const NOT_LOCAL =
-  "it was made with a plugin or with mount options, and Skep backs up only plain local volumes and those that bind a folder";
+  "it was made with a plugin or with mount options, and Skep backs up only local volumes that have no options or bind a folder";
 
 export function isNotLocal(tx: ReadTx, name: string): boolean {
   const home = tx.get("volumeHome", name);
@@ -120,7 +120,7 @@ export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): st
   if (!needsHome(spec, volume)) return severalTasks(Name);
   if (isHeldForMigration(service))
     return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
-  return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
+  return isNotLocal(tx, name) ? NOT_LOCAL : "no task has used it on any node yet";
 }
 
 export function severalTasks(service = ""): string {

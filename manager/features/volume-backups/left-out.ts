@@ -71,5 +71,7 @@ function whyLeftOut(tx: ReadTx, service: Described, mount: Mount): string | unde
   const { Type, Source } = mount;
   if (!Source) return "it has no name";
   if (Source.includes("{{")) return "its name changes with the task or the node";
-  return Type === "bind" ? "it is a plain bind mount" : NOT_LOCAL;
+  return Type === "bind"
+    ? "it is a bind mount without create_host_path or bind-create-src"
+    : NOT_LOCAL;
 }

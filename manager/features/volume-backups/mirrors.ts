@@ -34,7 +34,7 @@ export function mirrorOrders(
   return byNode;
 }
 
-/** @notice no-mirror A service's backups have no local mirror, so its pauses include an upload. */
+/** @notice no-mirror A backup has no local mirror, so tasks stay paused during the upload. */
 export function mirrorNotices({ tx, views }: Scene): readonly Notice[] {
   const mirrors = views.read(MIRRORS_VIEW);
   if (![...tx.all("node")].some(({ id }) => mirrors?.reportsOf(id)?.size)) return [];

@@ -209,7 +209,7 @@ function stallFindings(
         startedMs: run.startedMs,
         consequences: ofRun.map(lastBackupOf),
         next: {
-          text: "Fix the cause, and the backup goes on. Or cancel it.",
+          text: "Fix the cause, and the backup continues. Or cancel it.",
           command: backupCommand(id, "cancel"),
         },
         nodes: [subject],

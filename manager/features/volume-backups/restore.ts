@@ -110,7 +110,7 @@ function refuseFolder(
     : "bound a folder when this backup was made";
   const what = folder
     ? `${folder.path} is a folder, and Skep restores only volumes`
-    : `volume ${name} ${which}, and Skep restores only plain volumes`;
+    : `volume ${name} ${which}, and this command can't restore a folder`;
   const { team } = secretsOfService(tx, findJob(tx, source)?.service ?? { spec: {} });
   const command = `restic -r REPOSITORY/${repositoryName(source, team)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;

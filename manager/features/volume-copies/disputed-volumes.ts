@@ -36,7 +36,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       (id) => tx.get("node", id) ?? [],
     );
     const hint = services.length === 0 ? " Deploy its service again first." : "";
-    const text = `Say which copy the tasks shall use. Skep keeps the other one.${hint}`;
+    const text = `Choose the copy that the tasks should use. Skep keeps the other one.${hint}`;
     const { intro, alternatives } = advice;
     return newFinding({
       key: `disputed-volume ${volumes[0]}`,

@@ -31,7 +31,7 @@ const ROUTES: readonly Route[] = [
     handler: listCopies,
     about:
       "Lists the copies of all volumes, or of `volume`, with their sizes. With `refresh=1` the nodes " +
-      "look again; ask without it until `IsDone`.",
+      "list and measure them again. Repeat the request without it until `IsDone`.",
   },
   {
     method: "GET",

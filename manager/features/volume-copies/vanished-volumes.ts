@@ -46,7 +46,7 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
     next: {
       text: choice
         ? advice.text
-        : `Skep can offer no copy or backup of it now. To start afresh, which gives up its data: \`${afresh}\`.`,
+        : `Skep can offer no copy or backup of it now. To start again without its data: \`${afresh}\`.`,
       command: sh`skep volume ls`,
       ...choice,
     },

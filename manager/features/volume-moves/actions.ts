@@ -41,7 +41,7 @@ function lookUpMove(tx: ReadTx, subject: string): VolumeMove {
   const found =
     tx.get("volumeMove", subject) ?? tx.by("volumeMove", "volume", subject).find(isUnderWay);
   if (found !== undefined) return found;
-  const message = `${show(subject)} is neither a move nor a volume that is on its way`;
+  const message = `${show(subject)} is neither a move nor a volume that is being moved or restored`;
   return refuse("", `${message}; \`skep volume moves\` lists them`, "NOT_FOUND");
 }
 

@@ -17,8 +17,8 @@ const followWarnings: ServiceCheck = (_tx, spec, stored) => {
   if (!asksToFollow(spec) || hasFollowingVolumes(service)) return [];
   const why =
     homedVolumesOf(service).length === 0
-      ? "none of its volumes has a home"
-      : "it also mounts a folder with a home, and Skep moves no folders";
+      ? "Skep keeps none of its volumes on one node"
+      : "it also has data in a folder of its node, and Skep moves no folders";
   return [`${spec.Name}: ${VOLUME_LABEL.name}=follow moves nothing, because ${why}`];
 };
 

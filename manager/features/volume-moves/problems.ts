@@ -48,7 +48,7 @@ function findingOf({ tx, now, views }: Scene, move: VolumeMove): Finding | undef
     ),
     startedMs: progress.sinceMs,
     next: {
-      text: `Check the disks of ${hosts}${isRestore ? ", and the repository's storage" : ""}. Or give the ${what} up.`,
+      text: `Check the disks of ${hosts}${isRestore ? ", and the repository's storage" : ""}. Or cancel the ${what}.`,
       command: sh`skep volume move --cancel ${names[0] ?? ""}`,
     },
     nodes: nodes.map(nodeSubject),

@@ -30,7 +30,8 @@ export const MOVE_ROUTES: readonly Route[] = [
     path: "/skep/v1/volume-moves/:id/cancel",
     access: "deploy",
     handler: asking("cancel-volume-move"),
-    about: "Gives a move up before the home has changed (`skep volume move --cancel`).",
+    about:
+      "Cancels a move, unless the volume has its new home already (`skep volume move --cancel`).",
   },
   {
     method: "GET",

@@ -29,7 +29,8 @@ export class Measurements {
   ask(tx: ReadTx, name: string, now: Instant): SizeReport {
     const home = tx.get("volumeHome", name);
     const node = binds(home) && !name.includes("/") ? tx.get("node", home.nodeId) : undefined;
-    if (home === undefined || node === undefined) return { Error: "it is no volume with a home" };
+    if (home === undefined || node === undefined)
+      return { Error: "it is not a volume that Skep keeps on one node" };
     const obstacle = agentObstacle(node);
     if (obstacle !== undefined) return { Error: obstacle };
     const transferId = `${this.#newId()}-size`;

@@ -34,7 +34,7 @@ export function whereText(tx: ReadTx, record: MountRecord): string {
 /** Like " (1.2 GB, last written …)". It is empty if nobody has asked the node. */
 export function contentText(content: Content | undefined): string {
   if (content?.kind === "missing") return " (it is missing there: moved, deleted or not mounted)";
-  if (content?.kind === "unknown") return " (Skep could not look inside)";
+  if (content?.kind === "unknown") return " (Skep could not check its contents)";
   if (content?.size === undefined) return "";
   const time = formatMinute(content.size.lastWriteMs);
   // A count that has stopped early may have seen a tiny part of the data.
@@ -106,7 +106,7 @@ export function leftAhead(
     ? `, or give the new volume the line "name: ${record.name}" in the file`
     : "";
   const leave = sh`skep volume leave ${shownName(record.name)}`;
-  const without = `To go on without them, first run \`${leave}\`, which deletes nothing`;
+  const without = `To continue without them, first run \`${leave}\`, which deletes nothing`;
   const home = usedHomeOf(tx, record);
   // The data are at their home, and only the remaining replica is not.
   const back =
@@ -132,7 +132,7 @@ export function splitCause(
   held: string,
 ): string {
   return origin === undefined
-    ? `the ${titleOf(name)} is on ${home?.hostname ?? "one node"}${held}, and tasks on other nodes have one of their own at ${target}`
+    ? `the ${titleOf(name)} is on ${home?.hostname ?? "one node"}${held}, and tasks on other nodes get a separate one at ${target}`
     : `only the first replica has the data at ${target}${held}, and each other one has its own`;
 }
 
@@ -149,8 +149,8 @@ export function splitHarm(
   content: Content | undefined,
 ): Omit<Harm, "name"> {
   const textWith = (held: string): string =>
-    `${service}: several tasks split the data: ${splitCause(place, home, held)}`;
-  const consent = `If they may have data of their own, add the label ${VOLUME_LABEL.name}=anywhere`;
+    `${service}: its tasks would not all see the same data: ${splitCause(place, home, held)}`;
+  const consent = `If each may have its own data, add the label ${VOLUME_LABEL.name}=anywhere`;
   const ahead = `${splitRemedy(place, home)}. ${consent}`;
   return { text: textWith(contentText(content)), essence: textWith(""), ahead };
 }

@@ -35,7 +35,7 @@ export function findingText(finding: Finding, client: ClientKind): string {
   if (Verdict !== "asks") return text;
   const flag = `--accept ${Rule}`;
   const yes = client === "skep" ? flag : `skep's flag ${flag}, or accept=${Rule} in the API`;
-  return `${text}. To go on anyway: ${yes}`;
+  return `${text}. To continue anyway: ${yes}`;
 }
 
 /** The error for a change that only lacks a yes. `doubts` are the texts of the findings that block it. */
@@ -44,7 +44,7 @@ export function questionError(
   findings: readonly Finding[],
   code: ErrorCode = "FAILED_PRECONDITION",
 ): ClusterError {
-  const lines = ["nothing was changed, because of what would follow:", ...doubts];
+  const lines = ["nothing was changed, because of these consequences:", ...doubts];
   const reason = { kind: "guarded", doubts, findings } as const;
   return new ClusterError(code, lines.join("\n  "), { reason });
 }

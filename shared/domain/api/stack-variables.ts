@@ -35,7 +35,7 @@ export interface VariablesReport {
 export interface VariablesChange {
   readonly Set?: readonly NamedValue[];
   readonly Remove?: readonly string[];
-  /** Only an import gives a stack its first variables. One that undoes a change is guarded. */
+  /** Only an import gives a stack its first variables. Undoing a change needs confirmation. */
   readonly IsImport?: boolean;
   /** Changes the values that the stack's previews get in place of its own. */
   readonly ForPreviews?: boolean;

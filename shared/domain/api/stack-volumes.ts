@@ -12,7 +12,7 @@ export interface StackVolumesRequest {
 /** A volume or a folder on one node. */
 export interface StackVolume {
   readonly Name: string;
-  /** Both are empty for a volume whose data lie on no node. */
+  /** Both are empty for a volume whose data are stored on no node. */
   readonly NodeID: string;
   readonly Node: string;
   /** Why `skep down --volumes` does not delete it. */

@@ -73,7 +73,7 @@ export function refusalsText(refusals: readonly NodeRefusal[]): string {
 
 export function missingMemoryText({ neededBytes, missingBytes }: MissingMemory): string {
   const [needed, missing] = [neededBytes, missingBytes].map(formatTrimmedBytes);
-  return `it needs ${needed}, and the roomiest node lacks ${missing}`;
+  return `it needs ${needed}, and the node with the most free memory lacks ${missing}`;
 }
 
 export const PLACEMENT_WORDS: WordsTable<PlacementReason> = {

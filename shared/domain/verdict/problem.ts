@@ -18,7 +18,7 @@ export const PROBLEM_KINDS = [
   "lost-node",
   /** `skep node reboot` works on a node, or has queued one within the last day. */
   "reboot",
-  /** After `--force-new-cluster` or a restore, the old managers could come back, or have. */
+  /** After `--force-new-cluster` or a restore, the old managers could run a second cluster. */
   "second-cluster",
   /** The managers' copies of the cluster's state differ. */
   "differing-states",
@@ -32,7 +32,7 @@ export const PROBLEM_KINDS = [
   "disk",
   /** A node is short of memory, or will run out within five minutes at the present rate. */
   "memory",
-  /** A node's firewall has lost the engine's own rules. */
+  /** The firewall rules that Docker or Podman needs have been deleted on a node. */
   "lost-rules",
   /** Packets are lost between two nodes, or a network that a service needs does not work. */
   "network",
@@ -54,7 +54,7 @@ export const PROBLEM_KINDS = [
   "update",
   /** For 30 s, a task that should get traffic has failed its traffic check. */
   "failing-check",
-  /** A start has made no progress for 2 min, or a task has ended and is not replaced. */
+  /** A starting task has made no progress for 2 min, or a task has ended and is not replaced. */
   "missing-replicas",
   /** Visitors' requests fail on the way from the proxy to a site's tasks. */
   "unreachable-site",
@@ -70,7 +70,7 @@ export const PROBLEM_KINDS = [
   "certificate",
   /** A job has failed, or a scheduled run has failed, was missed or blocks the next ones. */
   "failed-job",
-  /** A backup or a drill fails, or backups are an hour late, have stopped or are far smaller. */
+  /** A backup or a test restore fails, or backups are an hour late, have stopped or have shrunk. */
   "failed-backup",
   /** An automatic restore of a volume would not be possible, or has just happened. */
   "restore-on-loss",

@@ -31,7 +31,7 @@ export interface Verdict {
   readonly id: string;
   readonly name: string;
   readonly state: ServiceState;
-  /** True if the service is well, asleep or stopped, or has ended as a command should. */
+  /** True if the service is healthy, asleep or stopped, or has ended as a command should. */
   readonly isOk: boolean;
   /** One line without a full stop, like "its task waits for a node". Empty if it is just well. */
   readonly reason: string;

@@ -15,7 +15,7 @@ test("the paths of a VOLUME get one spelling, and those that no mount can have a
 });
 
 test.each([
-  ["no mount", spec(2), /^the data in the image's VOLUME \/data end/],
+  ["no mount", spec(2), /^the data in the image's VOLUME \/data are lost/],
   ["a single replica", spec(1), /^$/],
   ["an unnamed mount", spec(2, [{ ...NAMED, Source: "" }]), /^the data/],
   [

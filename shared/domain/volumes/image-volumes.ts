@@ -171,7 +171,7 @@ export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): rea
     if (isScratch(spec, path) || (covers(spec, path) && !isKeptOnce)) return [];
     const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
     return [
-      `${whose} in the image's VOLUME ${path} end with their task. To keep them, mount a volume there. ${DISCARD_ADVICE}`,
+      `${whose} in the image's VOLUME ${path} are lost when the container is replaced. To keep them, mount a volume there. ${DISCARD_ADVICE}`,
     ];
   });
 }

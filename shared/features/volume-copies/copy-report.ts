@@ -20,7 +20,7 @@ export interface CopyReport {
   readonly PrecedesBackup?: true;
   /** The node whose copy was made from this one, or from which this incoming copy was made. */
   readonly HeldBy?: string;
-  /** When Skep deletes it, if the holder is well then. */
+  /** When Skep deletes it, if the holder is healthy then. */
   readonly KeptUntil?: string;
   readonly State?: "not yet set aside" | "incomplete" | "disputed" | "being deleted";
 }

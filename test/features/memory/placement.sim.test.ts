@@ -74,7 +74,7 @@ test("lets extra replicas wait after a loss, under any leader, until the node re
   expect(cluster.nodesOf("web")).toBe("aabb");
   const reason =
     "no suitable node (insufficient memory on 2 nodes; 1 node not available for new tasks): " +
-    "it needs 320 MiB, and the roomiest node lacks 10 MiB";
+    "it needs 320 MiB, and the node with the most free memory lacks 10 MiB";
   expect(cluster.waiting("web")).toEqual([reason, reason]);
   await cluster.boot("c");
   await cluster.pass(15);

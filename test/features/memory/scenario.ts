@@ -80,7 +80,10 @@ async function cutEach(run: Run, orchestrator: Orchestrator, percent: 55 | 80) {
     if (isSkep && kills.length > 0) run.fault(`without ${lost.name}, the kernel killed ${kills}`);
     if (waits) {
       const errors = await world.manager.dockerOk("service", "ps", "--no-trunc", "web", "jobs");
-      assert.match(errors, /insufficient memory.*it needs 1\d\d MiB, and the roomiest node lacks/);
+      assert.match(
+        errors,
+        /insufficient memory.*it needs 1\d\d MiB, and the node with the most free memory lacks/,
+      );
     }
     await lost.powerOn();
     if (lost === world.hosts.first) break;

@@ -83,7 +83,7 @@ describe("a home that is lost", () => {
     await cluster.setAvailability(a.nodeId, "active");
     await cluster.run(70);
     expect(problems()).toEqual([]);
-    expect(status()).toMatch(/up to 1 minute of writes were lost.*There is no fencing/);
+    expect(status()).toMatch(/up to 1 minute of writes were lost.*Skep can't stop a lost machine/);
   });
 
   test("needs a person only for the volumes that are not restored", async () => {

@@ -24,7 +24,7 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
   "skep %s offers the backup, then the older copy, then an empty start, one command a line",
   async (line) => {
     const text = await printed(line);
-    const [, ...choices] = text.split("Go on only if host-c is off for good. Choose one:\n");
+    const [, ...choices] = text.split("Continue only if host-c is off for good. Choose one:\n");
     expect(choices).toHaveLength(1);
     expect(text).not.toContain("`skep volume");
     const [advice] = choices[0].split(/\n *Failover:/);
@@ -44,7 +44,9 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
 );
 
 test("skep status offers the node's replacement before the choice of data", async () => {
-  expect(await printed("status")).toContain("run `skep node replace host-c USER@HOST`. Go on only");
+  expect(await printed("status")).toContain(
+    "run `skep node replace host-c USER@HOST`. Continue only",
+  );
 });
 
 test("skep ps succeeds with its table, also if the choice can't be read", async () => {

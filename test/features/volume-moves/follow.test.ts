@@ -220,7 +220,7 @@ test("a rebalance leaves sharers that would only fill another node", async () =>
 test("the label warns where it can move nothing", async () => {
   await start({});
   expect(await cluster.create("web", mounting([], FOLLOW))).toEqual([
-    "web: skep.volume=follow moves nothing, because none of its volumes has a home",
+    "web: skep.volume=follow moves nothing, because Skep keeps none of its volumes on one node",
   ]);
 });
 

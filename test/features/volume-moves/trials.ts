@@ -84,7 +84,7 @@ const TRIALS: Readonly<Record<string, (keepers: Keepers) => Promise<void>>> = {
       move.interrupt();
       const { code, stderr } = await move.ended;
       keepers.release("start", other);
-      assert.match(`${code} ${stderr}`, /^130 .*too late to cancel.*the move goes on/s);
+      assert.match(`${code} ${stderr}`, /^130 .*too late to cancel.*the move continues/s);
     });
   },
 

@@ -57,8 +57,8 @@ test("the second look waits for the task of a pruned service", async () => {
 });
 
 test.each([
-  ["a silent node", "data:/db", "data", UNKNOWN, /could not look inside/],
-  ["a share", mount("data:/db", nfs(":/a")), "data", NONE, /could not look inside/],
+  ["a silent node", "data:/db", "data", UNKNOWN, /could not check its contents/],
+  ["a share", mount("data:/db", nfs(":/a")), "data", NONE, /could not check its contents/],
   ["a missing folder", "/srv/db:/db", "/srv/db", { kind: "missing" }, /were in .* missing there/],
   ["a folder that no node has", "/srv/db:/db", "/srv/db", { kind: "absent" }, /missing there/],
   ["the volumes of other slots", "d{{.Task.Slot}}:/db", "d1", NONE, /earlier data/],

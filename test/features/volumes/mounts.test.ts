@@ -275,6 +275,9 @@ describe("an image's VOLUME", () => {
     await shop.up([app("db", [])], { paths: ["/data"] });
     const two = [app("db", [], { Replicas: 2 })];
     const { outcomes, refused } = await shop.up(two, { paths: ["/data"] });
-    expect([outcomes, refused]).toEqual([["splits"], expect.stringContaining("split the data")]);
+    expect([outcomes, refused]).toEqual([
+      ["splits"],
+      expect.stringContaining("not all see the same data"),
+    ]);
   });
 });

@@ -303,7 +303,7 @@ test("a global service that would split a volume is told of the label that accep
   await shop.up(web(1));
   await shop.down();
   const global = (Labels?) => ({ ...web(1, { Labels }), Mode: { Global: {} } });
-  expect(await shop.up(global())).toMatch(/split the data.*skep.volume=anywhere/);
+  expect(await shop.up(global())).toMatch(/not all see the same data.*skep.volume=anywhere/);
   expect(await shop.up(global({ "skep.volume": "anywhere" }))).toBe("");
 });
 
@@ -346,7 +346,7 @@ describe("replicas with a volume on each node", () => {
     await shop.up(web(2, { Labels: { "skep.volume": "anywhere" } }));
     await shop.cluster.setAvailability(home, "drain");
     await shop.cluster.run();
-    expect(await shop.up(web(2))).toContain("split the data");
+    expect(await shop.up(web(2))).toContain("not all see the same data");
     await shop.scaleUnchecked(2, { Labels: { "com.docker.stack.namespace": "shop" } });
     expect(await shop.up(web(1))).toContain("skep service scale shop_web=0");
     await shop.scale(0);
@@ -428,7 +428,9 @@ describe("a volume that an earlier release has split", () => {
   test("and removed is not reduced to the home's data", async () => {
     const shop = await split();
     await remove(shop, true);
-    expect(await shop.up(web(3, { Labels: SHARED }))).toMatch(/split the data.*volume=anywhere/);
+    expect(await shop.up(web(3, { Labels: SHARED }))).toMatch(
+      /not all see the same data.*volume=anywhere/,
+    );
     expect(await shop.up(web(3), { guard: "accept" })).toBe("");
     expect(shop.nodes()).toEqual(["a", "b", "c"]);
   });

@@ -101,7 +101,9 @@ function quorum(cluster: FakeCluster, now: Instant): Staged {
       cause:
         "This manager reaches 1 of 3 managers and needs 2: manager-1 and manager-3 do not answer.",
       startedMs: now - 2 * MINUTE,
-      consequences: [{ text: "Running tasks go on, but nothing is deployed, restarted or moved" }],
+      consequences: [
+        { text: "Running tasks continue, but nothing is deployed, restarted or moved" },
+      ],
       next: {
         text: "Start manager-1 and manager-3 again, or fix the network. Ask there too: this manager may be the one that is cut off.",
         command: "skep raft status",
@@ -139,7 +141,7 @@ function disk(cluster: FakeCluster, now: Instant): Staged {
         "The file system with the engine's data (/var/lib/docker) is 93% full: 7.00 GiB of 100 GiB are free.",
       startedMs: now - 3 * 60 * MINUTE,
       next: {
-        text: "On manager-2, see what takes the room, and remove it or enlarge the disk.",
+        text: "On manager-2, see what uses the space, and remove it or enlarge the disk.",
         command: "du -x -h -d 2 -- /var/lib/docker",
       },
       nodes: [subject(cluster.nodes, "manager-2")],

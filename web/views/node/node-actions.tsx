@@ -77,7 +77,7 @@ function explainDrain({ id }: LiveNode): string {
     (other) => other.id !== id && other.state === "ready" && other.availability === "active",
   );
   const then = hasRoom
-    ? "Other nodes take over where they can. A task that is tied to this node by a volume or a constraint may have to wait."
+    ? "Other nodes take over where they can. A task that can run only on this node, because of a volume or a constraint, may have to wait."
     : "No other node takes tasks, so none will be replaced.";
   return `Stops ${formatCount(running, "task")} on this node. ${then}`;
 }

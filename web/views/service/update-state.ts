@@ -8,10 +8,10 @@ export const DECISIONS = {
     label: "Promote",
     explanation: "All other tasks get the new version, by the service's update rules.",
   },
-  resume: { label: "Resume", explanation: "The update goes on where it stopped." },
+  resume: { label: "Resume", explanation: "The update continues where it stopped." },
   pause: {
     label: "Pause",
-    explanation: "No further task is replaced until you resume. What runs goes on.",
+    explanation: "No further task is replaced until you resume. Running tasks continue.",
   },
   abort: {
     label: "Abort",

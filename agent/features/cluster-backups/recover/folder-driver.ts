@@ -96,7 +96,7 @@ export async function restoreFolder(
   if (note === undefined && hasFiles) {
     // A path would stand for the home of the service that has got its files too.
     const name = earlier === undefined ? shownName(job.name) : job.name;
-    const forget = `go on with them: \`${sh`skep volume forget ${name}`}\``;
+    const forget = `continue with them: \`${sh`skep volume forget ${name}`}\``;
     const what =
       earlier === undefined
         ? `which may be newer than the backup. Move them away, or ${forget}`

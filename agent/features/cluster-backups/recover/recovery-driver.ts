@@ -129,7 +129,7 @@ async function presentInventory(
 ): Promise<Inventory> {
   const status = life.status();
   if (status.state === "active" && !status.isManager)
-    throw refusal(`${IN_A_CLUSTER}. To go on with a recovery here, promote this node first`);
+    throw refusal(`${IN_A_CLUSTER}. To continue with a recovery here, promote this node first`);
   const obstacle = refusalOfSwarmRoute(status);
   if (obstacle !== undefined) throw obstacle;
   const manager = new LocalManager(life.apiSocket, clock);
@@ -246,7 +246,9 @@ async function restoreImages(
     await host.images.keepSaved(images, store, signal);
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    throw refusal(`${error.message}. To go on, and build the images again, add --without-images`);
+    throw refusal(
+      `${error.message}. To continue, and build the images again, add --without-images`,
+    );
   }
 }
 

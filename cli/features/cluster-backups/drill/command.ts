@@ -92,7 +92,7 @@ async function follow(context: CliContext, first: DrillStatus): Promise<DrillSta
   const show = progressPrinter(context);
   const { signal } = context;
   const last = "`skep backup drill --last`";
-  const goesOn = `the drill goes on; ${last} shows it, and --cancel ends it`;
+  const goesOn = `the drill continues; ${last} shows it, and --cancel ends it`;
   const isOver = ({ Run }: DrillStatus): boolean => Run === undefined || Run.ID !== first.Run?.ID;
   const meanwhile = ({ Run }: DrillStatus): void => {
     if (Run?.Step) show(Run.Step, `${Run.Node}: ${Run.Step}`);

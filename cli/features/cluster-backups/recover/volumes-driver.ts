@@ -152,7 +152,7 @@ async function follow(
   id: string,
 ): Promise<string | undefined> {
   const show = progressPrinter(context);
-  const hint = "the restore goes on; run the same command again";
+  const hint = "the restore continues; run the same command again";
   const { signal } = context;
   const last = await pollPatiently(context, hint, {
     ask: () => context.api().call(`${MOVES_PATH}/${id}`, { signal }),

@@ -158,7 +158,7 @@ function awaitedText({ awaited }: NodePlan, addr: string, address: Address): rea
     ...awaited.map(({ Hostname, WasManager }) =>
       WasManager
         ? `  ${Hostname}: run the command that \`${address("skep join-token worker")}\` prints here. Its volumes stay`
-        : `  ${Hostname}: run \`skep reconnect ${addr}\` there. Its volumes stay, and its tasks go on`,
+        : `  ${Hostname}: run \`skep reconnect ${addr}\` there. Its volumes stay, and its tasks keep running`,
     ),
     "Then run `skep recover` here again.",
     ...(answering.length > 0

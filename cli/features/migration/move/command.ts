@@ -75,7 +75,7 @@ async function alone(
     await locked(context.api(), (lost) => work(AbortSignal.any([context.signal, lost])));
   } catch (error) {
     if (!context.signal.aborted) throw error;
-    const next = "`skep migrate status` says how to go on";
+    const next = "`skep migrate status` says how to continue";
     throw new CliError(EXIT.interrupted, `interrupted. Services may be stopped: ${next}`);
   }
 }

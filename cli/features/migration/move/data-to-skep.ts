@@ -94,7 +94,7 @@ export function whyNotTakeData(facts: Facts, movers: readonly Mover[]): string |
     return (
       `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. ` +
       `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. ` +
-      `To go on with the Swarm's: \`${sh`skep volume forget ${shownName(name)}`}\``
+      `To continue with the Swarm's: \`${sh`skep volume forget ${shownName(name)}`}\``
     );
   });
 }

@@ -111,12 +111,12 @@ export function faultOfHome(facts: Facts, name: string, nodeId?: string): string
   if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
     if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
     if (State === "node removed" && Advice) return `${Node} was removed, and ${Advice}`;
-    const forget = `To go on without its data: \`${sh`skep volume forget ${shownName(name)}`}\``;
+    const forget = `To continue without its data: \`${sh`skep volume forget ${shownName(name)}`}\``;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
     // The managers advise nothing if the home's machine is known to have joined again.
     const hasCopy = State === "node removed" && holdersOf(facts, name).length > 0;
     const use = sh`skep volume forget ${name} && skep volume use ${name} NODE`;
-    const copy = hasCopy && `To go on with a node's copy: \`${use}\`.`;
+    const copy = hasCopy && `To continue with a node's copy: \`${use}\`.`;
     return paragraphOf([fact, advice, copy, forget]);
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
@@ -151,7 +151,7 @@ export function unsettledVolume(facts: Facts, member: Member): string | undefine
     if (report?.State === "disputed") {
       const forget = sh`skep volume forget ${name}`;
       return member.migration.stage === "held"
-        ? `the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: \`${forget}\``
+        ? `volume ${name} has newer data than Skep's managers know of. To continue with the Swarm's data: \`${forget}\``
         : report.Advice;
     }
     if (report?.Move === undefined || report.Move.Error !== undefined) return undefined;

@@ -88,7 +88,7 @@ export function adviceOf(rows: readonly StatusRow[]): string {
   const has = (...states: State[]): boolean => rows.some(({ State }) => states.includes(State));
   if (has("leaving")) return "Run `skep migrate finish` again.";
   if (has("to-skep", "to-swarm")) {
-    return "Unless a command still runs, go on with `skep migrate move` or `skep migrate back`.";
+    return "Unless a command still runs, continue with `skep migrate move` or `skep migrate back`.";
   }
   if (has("not-imported", "changed")) return "Next: `skep migrate import`.";
   if (has("swarm")) return "Next: `skep migrate move`.";

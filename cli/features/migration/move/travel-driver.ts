@@ -114,7 +114,7 @@ async function take(
     new CliError(
       EXIT.notConverged,
       `${group.name} is not back in the Swarm yet: ${plainLine(reason)}\n` +
-        "Fix that, and go on with `skep migrate back` or `skep migrate move`.",
+        "Fix that, and continue with `skep migrate back` or `skep migrate move`.",
     );
   if (to === "swarm") {
     const reason = await drive(ports, to, timeoutMs, isForced);

@@ -32,7 +32,7 @@ export function registerReboot(node: Command, context: CliContext): void {
     .addOption(
       new Option(
         "--cancel",
-        "Give up an unfinished reboot, of all nodes unless some are named",
+        "Cancel an unfinished reboot, of all nodes unless some are named",
       ).conflicts(["upgrade", "ifNeeded", "dryRun"]),
     )
     .option("--machine <address>", "An ssh address that Skep can't guess; can be repeated", gather)

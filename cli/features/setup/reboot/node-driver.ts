@@ -225,7 +225,7 @@ export class NodeReboot implements Turn<Facts> {
         return [`${name} was not rebooted, and its availability is ${availability} again.`];
       }
       const unwell = awaited.unwellServices(await this.#managers.facts(), this.#reboot);
-      const rest = `All ${unwell.length > 0 ? "other " : ""}services that were well run.`;
+      const rest = `All ${unwell.length > 0 ? "other " : ""}services that were healthy run.`;
       return [left, ...unwell.map((text) => `${text}.`), rest];
     } catch (error) {
       if (asCliError(error) === undefined && !signal.aborted) throw error;

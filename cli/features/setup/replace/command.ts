@@ -27,7 +27,7 @@ export function registerReplace(node: Command, context: CliContext): void {
     .option("--dry-run", "Check the machine and print the plan; change nothing");
   withAbandonFlag(
     command,
-    "Go on although the data that the plan lists have no other source",
+    "Continue although the data that the plan lists have no other source",
   ).addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"));
   withMachineFlags(command).action(
     (name: string, machine: string, volumes: string[], { timeout, abandonData, ...flags }: Flags) =>

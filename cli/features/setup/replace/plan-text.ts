@@ -48,7 +48,7 @@ export function replacementText(plan: Replacement): string {
   ];
   const waiting = plan.steps.flatMap(leftText);
   const heading = isLost ? "This loses:" : "Left behind:";
-  const caution = `${old} is down. Go on only if it is off for good: if it is only cut off, its tasks still run.`;
+  const caution = `${old} is down. Continue only if it is off for good: if it is only cut off, its tasks still run.`;
   const lines = [
     escapedLine(`To replace ${old} with ${machine.name}, Skep will:`),
     ...steps.map((step, at) => `  ${at + 1}. ${escapedLine(step)}`),
@@ -100,7 +100,7 @@ function stepText(step: VolumeStep, target: string): string | undefined {
     case "refill":
       return `Start with an empty ${title}, which the other replicas fill.`;
     case "abandon":
-      return `Go on without the data of ${title}.`;
+      return `Continue without the data of ${title}.`;
     case "use":
       return `Use the copy of ${title} on ${step.copy.Node}.`;
     case "restore": {

@@ -231,6 +231,6 @@ test("the plan names each step and each loss", () => {
   6. Remove a from the cluster, and wait for its services.
 This loses:
   - What was written to the volume data of db after 2026-03-02 04:00:00 UTC.
-a is down. Go on only if it is off for good: if it is only cut off, its tasks still run.
+a is down. Continue only if it is off for good: if it is only cut off, its tasks still run.
 `);
 });

@@ -26,7 +26,7 @@ export function registerRetire(node: Command, context: CliContext): void {
     .argument("<node>", "id or hostname")
     .option("-y, --yes", "Don't ask")
     .option("--dry-run", "Print the plan, and change nothing");
-  withAbandonFlag(command, "Go on although the data that the plan lists stay behind")
+  withAbandonFlag(command, "Continue although the data that the plan lists stay behind")
     .addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"))
     .action((name: string, volumes: string[], { yes, dryRun, abandonData, timeout }: Flags) =>
       retire(context, name, {

@@ -153,7 +153,7 @@ function anonymousVolumes(
     .filter(({ Name }) => !facts.volumes.some((volume) => volume.Name === Name))
     .map(({ Destination }) => ({
       key: `anonymous ${ID} ${Destination}`,
-      text: `${Spec.Name} has an anonymous volume at ${Destination}, which ends with its task.`,
+      text: `${Spec.Name} has an anonymous volume at ${Destination}, which is deleted with its container.`,
       isOnlyCopy: false,
     }));
 }

@@ -18,7 +18,7 @@ export function registerUpgrade(program: Command, context: CliContext): void {
     .description(
       "Install this version of Skep over ssh: on the followers, the leader, and then the " +
         "workers. Containers keep running. It stops at the first node that " +
-        "is not healthy, and rolls back a package that does not start. Run it again to go on.",
+        "is not healthy, and rolls back a package that does not start. Run it again to continue.",
     )
     .argument("[machine...]", "[USER@]HOST[:PORT] of nodes whose address Skep can't guess")
     .addOption(packageOption())

@@ -112,7 +112,7 @@ async function carryOut(
   );
   if (old.length === 0) return endWithoutChange(context, cluster, version, options);
   const unwell = unwellIn(cluster, version, options);
-  if (unwell.length > 0) refuse([...unwell, "Fix that, or go on all the same with --skip NODE."]);
+  if (unwell.length > 0) refuse([...unwell, "Fix that, or continue anyway with --skip NODE."]);
   const taken = old.filter((node) => targets.has(node.ID) && !isDown(node));
   if (unusable.length > 0 && (options.yes || taken.length === 0)) {
     refuse([...unusable, "Fix that, or leave a node out with --skip NODE."]);

@@ -19,7 +19,7 @@ export function questionText(
       `This removes the stack ${stack} (${members}), with its networks, secrets, configs and history.`,
     doomed.length > 0 ? "It deletes these volumes and their data:" : "It deletes no named volume.",
     ...doomed.map((volume) => `  ${volumeText(volume)}`),
-    losesAnonymous && "The data in anonymous volumes end with their containers.",
+    losesAnonymous && "The data in anonymous volumes are deleted with their containers.",
   ];
   return `${lines.filter(Boolean).join("\n")}\n`;
 }

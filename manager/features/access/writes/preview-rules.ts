@@ -54,7 +54,7 @@ function checkNetworks({ preview }: PreviewStack, spec: ServiceSpec): void {
   const hasNetwork = networksOf(spec).length > 0 || joinsIngress(spec);
   if (isOnOverlays && hasNetwork && !isHostImage(imageOf(spec))) return;
   const open = sh`skep preview enable ${preview.parent} --open all`;
-  const problem = `${spec.Name} would use a node's own network, which is a way out of the preview`;
+  const problem = `${spec.Name} would use a node's own network, through which the preview could reach any host`;
   deny(`${problem}. Put its container on overlay networks alone, or have an admin run: ${open}`);
 }
 

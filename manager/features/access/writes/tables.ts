@@ -36,7 +36,7 @@ function hasVolumeThere(guard: Guard, name: string, nodeId: NodeId, identity: st
   if (team === undefined || team.identities.includes("")) return true;
   if (identity !== "" && !isForeign(team, identity)) return true;
   const list = "`skep volume ls`";
-  const unlisted = `listed no such volume (${list} has the nodes look again), or has `;
+  const unlisted = `listed no such volume (${list} makes the nodes list their volumes again), or has `;
   return deny(`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
 }
 

@@ -20,19 +20,19 @@ const WORDINGS: Readonly<Record<WriteFault, Wording>> = {
   "stores-nothing": (name) => ({
     title: `The manager ${name} stores no writes`,
     cause:
-      "It answers in Raft, but its log does not advance. Its disk hangs or is full, large packets don't reach it, or it still receives a large snapshot after an absence.",
+      "It answers the other managers, but stores no new changes. Its disk hangs or is full, large packets don't reach it, or it still receives a large snapshot after an absence.",
     step: `On ${name}, check the disk of skepd's data root, and read the kernel's log.`,
   }),
   silent: (name, leader) => ({
     title: `The manager ${name} passes no requests to the leader ${leader}`,
     cause:
-      "It answers in Raft, but does not report to the leader. Its process is stuck, or it can't reach the leader's control port.",
+      "It answers the other managers, but does not report to the leader. Its process is stuck, or it can't reach the leader's control port.",
     step: `Check the control port (by default 2377/tcp) from ${name} to ${leader}. If it is open, restart skepd on ${name}, which stops no container.`,
   }),
   unanswered: (name, leader) => ({
     title: `The manager ${name} gets no answer from the leader ${leader}`,
     cause:
-      "It hears the leader in Raft, but not at the control port. Writes through this manager fail, and its list of problems is incomplete.",
+      "It gets the leader's heartbeats, but no answer at the control port. Writes through this manager fail, and its list of problems is incomplete.",
     step: `Ask another manager, and check the control port (by default 2377/tcp) from ${name} to ${leader}.`,
   }),
   "applies-nothing": (name) => ({
@@ -88,7 +88,7 @@ function findingOf(
     cause,
     startedMs: now - STALLED_MS,
     consequences: stopsCluster
-      ? [{ text: "Running tasks go on, but nothing is deployed, restarted or moved" }]
+      ? [{ text: "Running tasks continue, but nothing is deployed, restarted or moved" }]
       : [],
     next: { text: step, command: sh`skep raft status` },
     nodes: [subject],

@@ -14,7 +14,7 @@ const QUESTIONS: Readonly<Record<ProbeKind, string>> = {
   path: "it reaches the other nodes",
   network: "its networks work",
   site: "its edge reaches the sites",
-  loop: "the loops of its skepd work",
+  loop: "the background work of its skepd succeeds",
 };
 
 /** A node that returns counts as ready a moment before its reports arrive. */

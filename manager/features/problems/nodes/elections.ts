@@ -53,7 +53,9 @@ function problemOf(tx: ReadTx, { term, members }: RaftStatus, startedMs: Instant
     startedMs,
     evidence: {},
     consequences: [
-      { text: "Running tasks go on, but writes may fail, and tasks may not be restarted or moved" },
+      {
+        text: "Running tasks continue, but writes may fail, and tasks may not be restarted or moved",
+      },
       { text: "This manager's list of problems may be out of date" },
     ],
     next: withAlternatives({

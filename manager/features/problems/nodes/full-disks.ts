@@ -61,7 +61,7 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     startedMs: now - DISK_MS,
     consequences: avoidanceOf([node]),
     next: use?.next ?? {
-      text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
+      text: `On ${name}, see what uses the space, and remove it or enlarge the disk.`,
       ...onSystem(
         nodeSubject(node),
         sh`du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${disk.path}`,

@@ -52,7 +52,7 @@ const MAX_TEXT = 300;
 /** A pass reads the certificates of this many nodes of a finding. */
 const MAX_CERTIFICATES = 10;
 const GO_ON_RECOVERING: NextStep = {
-  text: "The recovery of the cluster is not complete. Go on with it, or see why it can't.",
+  text: "The recovery of the cluster is not complete. Continue it, or see what blocks it.",
   command: sh`skep recover`,
 };
 
@@ -283,7 +283,7 @@ function expiryOf(
     command: sh`skep join-token worker`,
   };
   const list = {
-    text: "If it is gone for good, see what can stand in for its volumes.",
+    text: "If it is gone for good, see which copies or backups can replace its volumes.",
     command: sh`skep volume ls`,
   };
   return {
@@ -299,7 +299,7 @@ function causeOf(tx: ReadTx, node: Node, them: string): string {
     ? `${answeringText(node)}, and Skep starts no second writer`
     : `its machine still answers ${witnessOf(node)}`;
   const why = isAnswering(node)
-    ? `But ${answers}. Its skepd or its way to the managers has failed`
+    ? `But ${answers}. Its skepd or its connection to the managers has failed`
     : "The machine, its network or its skepd has failed";
   return `The managers hear nothing from ${them}. ${why}.`;
 }
@@ -330,7 +330,7 @@ function startAdvice(tx: ReadTx, node: Node): string {
     return `Check that ${name} is on and reachable, and that skepd runs there.`;
   const how = willStop(tx, node)
     ? "Start it only where it reaches this one: it then stops managing, and skep info there says how it joins again."
-    : "It would go on with that one, so keep it away from the other old managers and the workers until it has left.";
+    : "It would keep running that one, so keep it away from the other old managers and the workers until it has left.";
   return `${name} was a manager of the old cluster. ${how}`;
 }
 

@@ -89,7 +89,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
       nodes.length === 1
         ? `The manager ${names} is unreachable`
         : `The managers ${names} are unreachable`,
-    cause: "The leader gets no answer in Raft. The manager is stopped or locked, or cut off.",
+    cause: "The leader gets no answer. The manager is stopped or locked, or cut off.",
     startedMs: scene.now - UNREACHABLE_MS,
     next: {
       text: `Read the warnings of skep info on ${names}, and check port 7946/tcp between the managers.`,
@@ -139,7 +139,7 @@ export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): 
     startedMs,
     evidence: {},
     consequences: [
-      { text: "Running tasks go on, but nothing is deployed, restarted or moved" },
+      { text: "Running tasks continue, but nothing is deployed, restarted or moved" },
       { text: "This manager learns of no other problem, and of no problem's end" },
     ],
     next: stepOf(

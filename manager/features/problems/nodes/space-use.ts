@@ -117,7 +117,7 @@ function stepFor(user: NamedUser, node: Subject, diskPath: string): NextStep {
     case "skepd":
     case "other":
       return {
-        text: `Enlarge the disk of ${node.name}, or see there what takes the room.`,
+        text: `Enlarge the disk of ${node.name}, or see there what uses the space.`,
         ...du,
       };
   }

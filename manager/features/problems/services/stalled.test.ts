@@ -111,7 +111,7 @@ describe("a start that does not advance", () => {
     await cluster.runTo("stopping");
     cluster.disk(target).hanging.add("fill");
     await cluster.run(140);
-    const text = `Give the move up. The task then starts on host-${home}, with the data that it had.`;
+    const text = `Cancel the move. The task then starts on host-${home}, with the data that it had.`;
     expect(cluster.problems()).toMatchObject([
       { next: { text, command: "skep volume move --cancel data" } },
     ]);

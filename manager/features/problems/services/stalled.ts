@@ -162,7 +162,7 @@ function nextForWait(scene: ServiceScene, task: Task): NextStep {
     return { text: "See what it waits for.", command: sh`skep why ${scene.name}` };
   const what = volume.snapshot === undefined ? "move" : "restore";
   return {
-    text: `Give the ${what} up. The task then starts on ${move.sourceHostname}, with the data that it had.`,
+    text: `Cancel the ${what}. The task then starts on ${move.sourceHostname}, with the data that it had.`,
     command: sh`skep volume move --cancel ${volume.name}`,
   };
 }

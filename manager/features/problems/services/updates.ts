@@ -295,7 +295,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
   if (hold?.isStuck !== true || !scene.hasLasted("update", id, STUCK_MS)) return undefined;
   return {
     kind: "update",
-    says: [waitsFor === undefined ? "cannot go on with its update" : "cannot start yet"],
+    says: [waitsFor === undefined ? "cannot continue its update" : "cannot start yet"],
     cause: sentence(`it ${hold.reason}`),
     sinceMs: hold.sinceMs,
     needsAction: true,

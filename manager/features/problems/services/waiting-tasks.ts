@@ -263,7 +263,7 @@ function heldByMove(
   const { id } = scene.service;
   if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
   const cause =
-    wait === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
+    wait === undefined ? `its task ${err}` : `its task ${err}. That is blocked: ${obstacle}`;
   if (!(wait === undefined ? isKind(reason, "copy-in-use", "outdated-copy") : isForContainer(wait)))
     return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
@@ -282,7 +282,7 @@ function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trou
     says: ["waits for its volume", "wait for their volume"],
     cause: sentence(cause),
     sinceMs: task.meta.createdMs,
-    next: { text: "See what it waits for, and the ways out.", command: sh`skep why ${name}` },
+    next: { text: "See what it waits for, and what you can do.", command: sh`skep why ${name}` },
     ...(task.nodeId !== "" && { nodeId: task.nodeId }),
   };
 }
@@ -353,13 +353,13 @@ function nextForVolume(
         ? ["If you have moved its project, run `skep up` in the new folder."]
         : []),
       ...(lost.length > 0
-        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, lost)}\`.`]
+        ? [`To start again without its data: \`${emptyStartOf(volumes, lost)}\`.`]
         : []),
     ];
     return { text: sentences.join(" "), command };
   }
   const loss =
-    "If you can't bring the volume back, go on with that. It lacks what was written later.";
+    "If you can't bring the volume back, continue with that. It lacks what was written later.";
   return { text: `${first.text} ${loss}`, command: first.command };
 }
 

@@ -91,7 +91,7 @@ function explanationOf({ task, node, how }: Frozen): Pick<Finding, "cause" | "ne
     cause:
       how === "paused"
         ? "The container is paused, and not by Skep."
-        : "The container was paused or stopped when its node last looked.",
+        : "The container was paused or stopped at its node's last check.",
     next: { text, ...onSystem(nodeSubject(node), sh`docker unpause ${container}`) },
   };
 }

@@ -56,7 +56,7 @@ function findingOf(
     cause: `That file system has no free space or inodes, so the writes of ${namesOf(subjects.map(({ name }) => name))} fail there, or soon will.`,
     startedMs: now - FULL_MS,
     next: {
-      text: `On ${host.name}, see what takes the room, and remove it or enlarge the disk.`,
+      text: `On ${host.name}, see what uses the space, and remove it or enlarge the disk.`,
       ...onSystem(host, sh`du -x -h -d 2 -- ${path}`),
     },
     services: subjects,

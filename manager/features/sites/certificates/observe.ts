@@ -67,7 +67,7 @@ export function certificateMetrics(): FeatureMetrics {
       return [
         gauge(
           "skep_http_certificate_expiry_timestamp_seconds",
-          "When the certificate of a routed host ends.",
+          "When the certificate of a routed host expires.",
           ends,
         ),
         gauge(

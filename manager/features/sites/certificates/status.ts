@@ -79,7 +79,7 @@ function statusOf(
 
 export function renewAdvice(secret: string): string {
   const command = sh`skep secret set ${secret}`;
-  return `the certificate has expired: give it a successor with \`${command}\``;
+  return `the certificate has expired: replace it with \`${command}\``;
 }
 
 function edgeProblem(tx: ReadTx, found: ReturnType<Delivery["errorOf"]>): string | undefined {

@@ -126,7 +126,7 @@ function warningsOf(tx: ReadTx): readonly string[] {
   );
   if (candidates.length - unable.length < 2) {
     const command = "`skep http edges`";
-    warnings.push(`the address needs two edges to outlast a machine: see ${command}`);
+    warnings.push(`the address needs two edges to survive the loss of a machine: see ${command}`);
   }
   if (sitesIn(tx).length === 0) warnings.push("no edge holds it before the first site exists");
   return warnings;

@@ -69,6 +69,6 @@ function tell(status: AddressStatus): Told | undefined {
     severity: "warning",
     title: `Not every edge can take the floating address ${address}`,
     cause: causes,
-    step: "Fix that, so that the address outlasts its holder.",
+    step: "Fix that, so that the address survives the loss of the edge that holds it.",
   };
 }

@@ -62,7 +62,7 @@ function waysAround(
   const ways = [
     ...held.map(
       ({ targetPort: port }) =>
-        `the routed port ${port} stays published while the update waits: remove it in an update of its own first`,
+        `the routed port ${port} stays published while the update waits: first remove it in a separate update`,
     ),
     ...published.map(
       ({ targetPort: port }) =>
@@ -70,7 +70,7 @@ function waysAround(
     ),
     ...kept.map(
       ({ targetPort: port }) =>
-        `tasks still publish the routed port ${port} in host mode: remove it in an update of its own first`,
+        `tasks still publish the routed port ${port} in host mode: first remove it in a separate update`,
     ),
     ...specs.map((one) => whyIngressIsOpen(theCluster(tx)?.spec, one) ?? []),
   ];
@@ -105,8 +105,8 @@ export const SITE_BYPASS: ChangeRule = {
   id: "site-bypass",
   verdict: "refuses",
   protects: "a site's password, allow list and rate limit",
-  finds: "open a way to its tasks that passes no edge, such as a published port",
-  instead: "close that way in an update of its own first",
+  finds: "let visitors reach its tasks without passing an edge, as through a published port",
+  instead: "first close that access in a separate update",
   check: eachService(ALL_SPECS, ({ stored, service }, { before, now }) => {
     if (service === undefined || service.spec === stored?.spec) return [];
     if (hasRules(service.spec)) return bypassesOf(before, service.spec, stored, now).added;
@@ -167,7 +167,7 @@ function waysToOldTasks(tx: ReadTx, spec: ServiceSpec, stored: Service): readonl
     .map((way) => ({
       field: fieldOf(label.name),
       text: `the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`,
-      ahead: "Or open the site first: remove the rule in an update of its own",
+      ahead: "Or open the site first: remove the rule in a separate update",
     }));
 }
 

@@ -90,7 +90,7 @@ export function exceptionWarnings(tx: ReadTx, spec: ServiceSpec): readonly strin
 export function silentEdgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
   const names = edges.filter(({ State }) => State === "unknown").map(({ Node }) => Node);
   if (names.length === 0) return [];
-  const effect = "An edge without the managers goes on serving by its earlier rules and passwords";
+  const effect = "An edge without the managers keeps serving with its earlier rules and passwords";
   return [`no report from the edge${names.length > 1 ? "s" : ""} ${names.join(", ")}. ${effect}`];
 }
 

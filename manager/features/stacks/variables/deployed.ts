@@ -76,6 +76,6 @@ function refuseOverruling(
       began !== undefined && setIndex >= began.Index && !isOfDeploy && names.includes(name),
   );
   if (later === undefined) return;
-  const message = `${later.name} has got another value since this deploy began. To overrule that, deploy again`;
+  const message = `${later.name} has got another value since this deploy began. To override that, deploy again`;
   refuse("", message, "FAILED_PRECONDITION", { kind: "overtaken" });
 }

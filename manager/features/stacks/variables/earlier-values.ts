@@ -36,7 +36,8 @@ export const EARLIER_VARIABLE: ChangeRule = {
   id: "earlier-variable",
   verdict: "asks",
   protects: "a variable's value that may have leaked",
-  finds: "roll back past `skep env set`, further than a service's last change",
+  finds:
+    "bring back a value that `skep env set` has replaced, by a rollback further than a service's last change",
   instead: "deploy the earlier version's files",
   check(change) {
     const leaked = "may be a key that has leaked";

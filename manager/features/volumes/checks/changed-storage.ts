@@ -143,7 +143,7 @@ function causeOf({ change, source, node, service, movedTo, now = "missing" }: Ch
   if (change === "options")
     return `${who} has the volume ${source} with another device or server than the service names.`;
   if (change === "plain")
-    return `${who} has ${source} as a plain volume, without the device that the service names.`;
+    return `${who} has ${source} as a volume on its own disk, without the device that the service names.`;
   const fate = {
     deleted: "was deleted",
     moved: `is at ${movedTo}`,

@@ -75,13 +75,13 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     startedMs: record?.meta.createdMs ?? now,
     next: use
       ? {
-          text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
+          text: `Switch it back to the earlier data, or accept the new data with \`${accept}\`.`,
           command: use,
           alternatives: [
             {
               command: use,
-              text: "Take it to the earlier data.",
-              loses: "what it has written to the new ones",
+              text: "Switch it back to the earlier data.",
+              loses: "what it has written since it left the earlier data",
             },
             acceptance,
           ],

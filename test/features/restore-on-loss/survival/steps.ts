@@ -85,7 +85,8 @@ async function lose(
   if (homes.includes(machine)) {
     const { stdout } = await world.up[0].run("skep", "status");
     run.note(stdout);
-    if (!/no\s+fencing/.test(stdout)) run.fault(`${what}: the status does not tell of the restore`);
+    if (!/can't\s+stop\s+a\s+lost\s+machine/.test(stdout))
+      run.fault(`${what}: the status does not tell of the restore`);
   }
   return gapMs;
 }

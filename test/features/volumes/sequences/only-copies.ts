@@ -118,7 +118,7 @@ export const ONLY_COPIES: Sequences = {
       await stage.exec("db", "echo 2 >/data/row");
       assert.match(
         await refused(stage.skep("volume", "restore", "rows")),
-        /may not fit.*--accept doubtful-snapshot/,
+        /may be inconsistent.*--accept doubtful-snapshot/,
       );
       assert.equal(await stage.exec("db", "cat /data/row"), "2");
       await ok(stage.skep("volume", "restore", "--yes", "rows"));
