@@ -274,6 +274,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/engine/bench.ts",
       "times containers on one engine, beside the engine alone, Docker Swarm and Nomad",
     ],
+    stack: [
+      "bench/stack/bench.ts",
+      "times an ordinary stack on three hosts, beside Docker Swarm and the engines alone",
+    ],
     network: [
       "bench/network/bench.ts",
       "measures virtual addresses, published ports and health checks on real hosts",
