@@ -95,11 +95,16 @@ export function runProgramSync(
   return outcomeOf(ran.status, end ?? `ended by ${ran.signal}`, ran.stdout ?? "", ran.stderr ?? "");
 }
 
-function noAnswer(limitMs: number): string {
+export function noAnswer(limitMs: number): string {
   return `no answer within ${limitMs / 1000} s`;
 }
 
-function outcomeOf(code: number | null, end: string, stdout: string, stderr: string): Outcome {
+export function outcomeOf(
+  code: number | null,
+  end: string,
+  stdout: string,
+  stderr: string,
+): Outcome {
   if (code !== null) return { code, stdout, stderr };
   return { code: -1, stdout, stderr: `${end}\n${stderr}`.trimEnd() };
 }

@@ -17,7 +17,7 @@ test("takes a failed command for an empty list, but throws if it cannot start", 
   const list = (enter: string): Promise<readonly unknown[]> =>
     new NetCommands([enter]).listIfAny("ip", ["route", "show"], signal);
   expect(await list("false")).toEqual([]);
-  await expect(list("/")).rejects.toThrow("EACCES");
+  await expect(list("/")).rejects.toThrow(/Permission denied|Is a directory/);
 });
 
 test.each([
@@ -29,12 +29,17 @@ test.each([
 });
 
 test("nft reads the script from its input, and its refusal is the error", async () => {
-  const pids: number[] = [];
-  const script = 'read -r line; [ "$line" = good ] || { echo "$$: $line" >&2; exit 1; }';
-  const commands = new NetCommands(["sh", "-c", script], { onStart: (pid) => pids.push(pid) });
+  const script = 'read -r line; [ "$line" = good ] || { echo "$line" >&2; exit 1; }';
+  const commands = new NetCommands(["sh", "-c", script]);
   await commands.nft(cmd`good`, signal);
-  const refused = commands.nft(cmd`bad`, signal);
-  await expect(refused).rejects.toThrow(`nft -f -: ${pids[1]}: bad`);
+  await expect(commands.nft(cmd`bad`, signal)).rejects.toThrow("nft -f -: bad");
+});
+
+test("tells the pid of iptables", async () => {
+  const pids: number[] = [];
+  const commands = new NetCommands(["sh", "-c", "echo $$"], { onStart: (pid) => pids.push(pid) });
+  const printed = await commands.must("ip6tables-restore", [], signal);
+  expect(pids).toEqual([Number(printed)]);
 });
 
 test("lets only nft use huge pages", async () => {

@@ -1,7 +1,8 @@
 /** Runs the system's network commands in one network namespace. */
 import { createInterface } from "node:readline";
 import type { WireguardKey } from "../../../../shared/domain/network/values.ts";
-import { type Outcome, runProgram } from "../../../../shared/node/programs/run.ts";
+import type { Outcome } from "../../../../shared/node/programs/run.ts";
+import { Shells } from "../../../../shared/node/programs/shells.ts";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { type CommandText, cmd, joined } from "./command-text.ts";
@@ -25,15 +26,16 @@ const ENV: NodeJS.ProcessEnv = {
  * no faster. A GLIBC_TUNABLES in skepd's environment comes last, so it prevails.
  */
 const HUGE_PAGES = "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=8388608";
-const NFT_ENV: NodeJS.ProcessEnv = {
-  ...ENV,
-  GLIBC_TUNABLES: [HUGE_PAGES, ENV["GLIBC_TUNABLES"]].filter(Boolean).join(":"),
-};
+const FOR_NFT = { GLIBC_TUNABLES: [HUGE_PAGES, ENV["GLIBC_TUNABLES"]].filter(Boolean).join(":") };
+
+const SHELLS = new Shells(ENV);
+/** The exit code for a program that is there, but can't be started. */
+const CANNOT_START = 126;
 
 type Input = CommandText | WireguardKey | "";
 
 export interface NetCommandsOptions {
-  /** Gets each command's pid, so that the caller can tell its changes from others'. */
+  /** Gets the pid of each run of iptables, so that the caller can tell its changes from others'. */
   readonly onStart?: (pid: number) => void;
   /** This program runs in place of the `nft` in PATH. */
   readonly nft?: string;
@@ -143,17 +145,16 @@ export class NetCommands {
     input: Input = "",
   ): Promise<CommandOutcome> {
     signal.throwIfAborted();
-    const { nft = "nft", boundMs: limitMs = BOUND_MS, onStart } = this.#options;
-    const [program, env] = command === "nft" ? [nft, NFT_ENV] : [command, ENV];
+    const { nft = "nft", boundMs: limitMs = BOUND_MS } = this.#options;
+    const onStart = /^ip6?tables/.test(command) ? this.#options.onStart : undefined;
+    const [program, variables] = command === "nft" ? [nft, FOR_NFT] : [command, {}];
     const words = [...this.enter, program, ...args];
-    try {
-      const outcome = await runProgram(words, { input, env, limitMs, onStart });
-      return { ...outcome, stderr: outcome.stderr.slice(0, MAX_ERROR_LENGTH) };
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT")
-        throw failed(command, messageOf(error));
-      return { code: 127, stdout: "", stderr: `${words[0]}: command not found` };
-    }
+    const outcome = await SHELLS.run(words, { input, variables, limitMs, onStart }).catch(
+      (error: unknown) => Promise.reject(failed(command, messageOf(error))),
+    );
+    const stderr = outcome.stderr.slice(0, MAX_ERROR_LENGTH);
+    if (outcome.code === CANNOT_START) throw failed(command, stderr.trim());
+    return { ...outcome, stderr };
   }
 }
 
