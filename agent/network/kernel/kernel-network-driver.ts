@@ -126,7 +126,7 @@ export class KernelNetwork implements NodeNetwork {
     this.#overlays = new EngineOverlays({
       engines: this.#engines,
       commands: this.#commands,
-      onMade: () => this.#host.forgetEntries(),
+      onMade: (id) => this.#host.forgetBridge(id),
     });
     this.#pass = new DataPlanePass({
       model,

@@ -25,16 +25,9 @@ import { NamePath } from "../name-path-driver.ts";
 import { isVxlan, RETURNS_TABLE, TABLE } from "../names.ts";
 import { HostFilter } from "../overlay/filter-driver.ts";
 import { Guard } from "../overlay/guard-driver.ts";
+import { type DeviceCommands, NO_COMMANDS, planDevices } from "../overlay/plan-devices.ts";
 import { hasSettings, hostSettings, settingsFiles } from "../overlay/plan-filter.ts";
-import {
-  addVxlan,
-  createBridge,
-  diffEntries,
-  type OverlayPlan,
-  placeVxlan,
-  rightBridge,
-  type SeenOverlayEntries,
-} from "../overlay/plan-overlay.ts";
+import { diffEntries, type OverlayPlan, type SeenOverlayEntries } from "../overlay/plan-overlay.ts";
 import { WideRoute } from "../overlay/wide-route-driver.ts";
 import type { Topology } from "../topology.ts";
 import { networkLeftOut } from "../troubles.ts";
@@ -76,7 +69,7 @@ export class HostPlane {
   readonly #entries = new Map<string, SeenOverlayEntries>();
   /** Ports that `addPort` handled since the last full check. */
   readonly #hairpin = new Set<CommandText>();
-  #settings = "";
+  #settings = new Set<string>();
 
   constructor({ commands, networkHost, tunnels, portsOf, logger, edgeUser }: HostPlaneOptions) {
     this.#commands = commands;
@@ -100,16 +93,7 @@ export class HostPlane {
     this.#wanted = overlays;
     // The guard comes before the devices, so that strangers' frames never get in.
     await this.#guard.apply(overlays, topology, signal);
-    const failed: HostFailures["overlays"][number][] = [];
-    for (const overlay of overlays) {
-      try {
-        await this.#applyOverlay(overlay, signal);
-      } catch (error) {
-        if (signal.aborted) throw error;
-        this.#entries.delete(overlay.id);
-        failed.push({ id: overlay.id, ...networkLeftOut(overlay, messageOf(error)) });
-      }
-    }
+    const failed = await this.#applyOverlays(overlays, signal);
     await this.#applySettings(overlays, signal);
     await this.#wideRoute.apply(overlays, signal);
     // The path to the name server comes first, because the mesh's table drops every query that
@@ -177,7 +161,7 @@ export class HostPlane {
     await this.#filter.verify(signal);
     await this.names.verify(signal);
     this.#wideRoute.forget();
-    this.#settings = "";
+    this.#settings.clear();
     await this.#mesh.lookForPorts(topology, signal);
   }
 
@@ -222,8 +206,10 @@ export class HostPlane {
     this.names.forget();
   }
 
-  forgetEntries(): void {
-    this.#entries.clear();
+  /** For an overlay whose bridge is new. */
+  forgetBridge(overlayId: string): void {
+    this.#entries.delete(overlayId);
+    this.#settings.clear();
     this.names.forget();
   }
 
@@ -263,55 +249,73 @@ export class HostPlane {
     return groupEntries(forwards, neighbours);
   }
 
-  async #applyOverlay(overlay: OverlayPlan, signal: AbortSignal): Promise<void> {
-    let before = this.#entries.get(overlay.id);
-    if (before === overlay.entries) return;
-    if (before === undefined) {
-      await this.#ensureDevices(overlay, signal);
-      // The kernel's entries are read, since stale ones would misdirect an address's next owner.
-      before = entriesThere(overlay, await this.#seenEntries(signal));
+  /** Applies all overlays together. After a failure it takes them one by one, to find the cause. */
+  async #applyOverlays(
+    overlays: readonly OverlayPlan[],
+    signal: AbortSignal,
+  ): Promise<HostFailures["overlays"]> {
+    const changed = overlays.filter(({ id, entries }) => this.#entries.get(id) !== entries);
+    try {
+      await this.#write(changed, signal);
+      for (const { id, entries } of changed) this.#entries.set(id, entries);
+      return [];
+    } catch (error) {
+      if (signal.aborted) throw error;
+      for (const { id } of changed) this.#entries.delete(id);
+      if (changed.length === 1)
+        return changed.map((one) => ({ id: one.id, ...networkLeftOut(one, messageOf(error)) }));
+      const failed: HostFailures["overlays"][] = [];
+      for (const overlay of changed) failed.push(await this.#applyOverlays([overlay], signal));
+      return failed.flat();
     }
-    const { ip, bridge } = diffEntries(overlay, before);
-    await this.#commands.ip(ip, signal);
-    await this.#commands.bridge(bridge, signal);
-    this.#entries.set(overlay.id, overlay.entries);
   }
 
-  async #ensureDevices(overlay: OverlayPlan, signal: AbortSignal): Promise<void> {
-    const links = await this.#links(signal);
-    const bridge = bridgeState(overlay, links);
-    if (bridge === "absent") {
-      // Podman creates a bridge only for the first container. With Docker, someone has removed it.
-      const ports = await this.#portsOf(overlay, links, signal);
-      if (ports.length > 0) {
-        this.#logger.warn({ network: overlay.name, ports }, "recreating a removed bridge");
+  async #write(overlays: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
+    // The kernel's entries are read, since stale ones would misdirect an address's next owner.
+    const hasUnknown = overlays.some(({ id }) => !this.#entries.has(id));
+    const links = hasUnknown ? await this.#links(signal) : [];
+    const seen = hasUnknown ? await this.#seenEntries(signal) : groupEntries([], []);
+    const plans: DeviceCommands[] = [];
+    for (const overlay of overlays) {
+      const before = this.#entries.get(overlay.id);
+      if (before !== undefined) plans.push({ ...NO_COMMANDS, ...diffEntries(overlay, before) });
+      else {
+        const ports = await this.#strayPorts(overlay, links, signal);
+        plans.push(planDevices(overlay, { links, seen, ports, host: this.#tunnels.host }));
       }
-      await this.#commands.ip(createBridge(overlay, ports), signal);
-      this.#settings = "";
-      this.names.forget();
-    } else if (bridge === "astray") {
-      // Only a wrong bridge is set up again: a new address makes the kernel forget its neighbours.
-      await this.#commands.ip(rightBridge(overlay), signal);
     }
-    const state = vxlanState(overlay, links);
-    if (state === "other") await this.#commands.ip([cmd`link del ${overlay.vxlan}`], signal);
-    if (state === "other" || state === "absent") {
-      const maker = overlay.encrypted ? this.#tunnels.commands : this.#commands;
-      await maker.ip([addVxlan(overlay, this.#tunnels.host)], signal);
+    const all = (part: keyof DeviceCommands): CommandText[] => plans.flatMap((one) => one[part]);
+    await this.#commands.ip(all("removals"), signal);
+    await this.#tunnels.commands.ip(all("inTunnels"), signal);
+    await this.#commands.ip(all("ip"), signal);
+    await this.#commands.bridge(all("bridge"), signal);
+  }
+
+  /** Podman creates a bridge only for the first container. With Docker, someone has removed it. */
+  async #strayPorts(
+    overlay: OverlayPlan,
+    links: readonly LinkView[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    if (bridgeState(overlay, links) !== "absent") return [];
+    const ports = await this.#portsOf(overlay, links, signal);
+    if (ports.length > 0) {
+      this.#logger.warn({ network: overlay.name, ports }, "recreating a removed bridge");
     }
-    const place = placeVxlan(overlay);
-    if (state !== "right") await this.#commands.ip(place.ip, signal);
-    await this.#commands.bridge(place.bridge, signal);
+    this.forgetBridge(overlay.id);
+    return ports;
   }
 
   async #applySettings(overlays: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
-    const settings = hostSettings(overlays);
-    if (overlays.length === 0 || settings.join() === this.#settings) return;
-    await this.#loadBridgeFilter(signal);
-    const { stderr } = await this.#commands.run("sysctl", ["-q", "-e", "-w", ...settings], signal);
-    if (stderr.trim() !== "")
-      this.#logger.warn({ err: stderr.trim() }, "could not apply network settings");
-    this.#settings = settings.join();
+    const settings = overlays.length === 0 ? [] : hostSettings(overlays);
+    const missing = settings.filter((one) => !this.#settings.has(one));
+    if (missing.length > 0) {
+      if (this.#settings.size === 0) await this.#loadBridgeFilter(signal);
+      const { stderr } = await this.#commands.run("sysctl", ["-q", "-e", "-w", ...missing], signal);
+      if (stderr.trim() !== "")
+        this.#logger.warn({ err: stderr.trim() }, "could not apply network settings");
+    }
+    this.#settings = new Set(settings);
   }
 
   /** Loads br_netfilter, without which bridged packets bypass the IP filters and NAT. */

@@ -12,7 +12,7 @@ export interface EngineOverlaysOptions {
   readonly engines: EngineNetworks;
   readonly commands: NetCommands;
   /** Called when the engine has made a network, whose bridge has no forwarding entries yet. */
-  readonly onMade: () => void;
+  readonly onMade: (overlayId: string) => void;
 }
 
 export class EngineOverlays {
@@ -68,7 +68,7 @@ export class EngineOverlays {
           refused.set(plan.networkId, networkLeftOut(plan, ensured.reason));
           continue;
         }
-        if (ensured.kind === "made") onMade();
+        if (ensured.kind === "made") onMade(plan.id);
         if (ensured.kind === "kept") this.#kept.set(plan.id, keptFault(plan, ensured.subnets));
         else this.#kept.delete(plan.id);
       } catch (error) {

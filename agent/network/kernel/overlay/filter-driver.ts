@@ -75,6 +75,8 @@ export class HostFilter {
       this.#logger.debug({ err: stderr.trim() }, `no table ${name} of ${family}`);
       return;
     }
+    // The jumps came with the last script, and `verify` finds one that has gone since.
+    if (this.#scripts.get(table)) return;
     const rules = await this.#commands.must(family, wordsOf(table, ["-S"]), signal);
     for (const jump of jumpsOf(rules)) {
       const added = await this.#run(table, jump, signal);
