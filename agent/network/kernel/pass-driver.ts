@@ -65,6 +65,7 @@ export class DataPlanePass {
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
   /** When the last pass that applied anything ended, if it was a check that left nothing to do. */
   #verifiedAt: Instant | undefined;
+  #hintedAt: Instant = 0;
 
   constructor(options: PassOptions) {
     this.#options = options;
@@ -100,7 +101,12 @@ export class DataPlanePass {
     }
     this.#verifiedAt = undefined;
     const { isWhole, isSettled } = await this.#apply(look, signal, hurry);
-    if (look !== "no") this.#options.hints.add("routine");
+    // Each hint starts a process in a container, and a deploy causes several checks.
+    const isDue = look === "unwatched" || Math.abs(clock.now() - this.#hintedAt) >= LOOK_EVERY_MS;
+    if (look !== "no" && isDue) {
+      this.#options.hints.add("routine");
+      this.#hintedAt = clock.now();
+    }
     if (look !== "no" && isWhole && isSettled) this.#verifiedAt = clock.now();
     if (this.#owner !== undefined) lookAgain("unwatched", LOOK_EVERY_MS);
     return isWhole;

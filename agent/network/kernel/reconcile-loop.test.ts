@@ -90,16 +90,19 @@ test("retries a failed pass with a full check before it answers callers", async 
   expect(looks).toEqual(["rules", "no", "rules"]);
 });
 
-test("a requested change interrupts a check, which runs again afterwards", async () => {
-  const { all, looks, hold } = reconciler();
+test("a requested change interrupts a check, which runs again after a quiet second", async () => {
+  const { all, looks, hold, clock } = reconciler();
   await all.next(NEVER);
+  await clock.advance(1_000);
   const release = hold();
   all.look("other");
   await turn();
   const changed = all.next(NEVER);
   release();
   await changed;
-  await turn();
+  await clock.advance(999);
+  expect(looks).toEqual(["rules", "other", "no"]);
+  await clock.advance(1);
   expect(looks).toEqual(["rules", "other", "no", "other"]);
 });
 

@@ -34,6 +34,8 @@ export interface ReconcileLoopOptions extends Pick<ReconcilerOptions, "loop"> {
 }
 
 const AGAIN_MS = 1_000;
+/** After a requested change, a check waits this long for the next, which would interrupt it. */
+const QUIET_MS = 1_000;
 /** A check that waited this long is no longer delayed. */
 const OVERDUE_MS = 10_000;
 /** A change needs two passes at most. If this many have left it out, slowness is not the cause. */
@@ -55,6 +57,8 @@ export class ReconcileLoop {
   #busySince: Instant | undefined;
   #look: Look = "rules";
   #lookSince: Instant | undefined;
+  /** When the last pass for a caller ended. */
+  #servedAt: Instant = Number.NEGATIVE_INFINITY;
   /** The last pass failed; the next one waits. */
   #failed = false;
   #planned: {
@@ -68,7 +72,7 @@ export class ReconcileLoop {
   constructor(options: ReconcileLoopOptions) {
     this.#options = options;
     const { clock, signal, onEnd } = options;
-    const pass = (): Promise<null> => this.#pass();
+    const pass = (): Promise<Instant | null> => this.#pass();
     this.#reconciler = new Reconciler({
       loop: options.loop,
       clock,
@@ -177,13 +181,16 @@ export class ReconcileLoop {
     if (!this.#failed) this.#reconciler.wake();
   }
 
-  async #pass(): Promise<null> {
+  async #pass(): Promise<Instant | null> {
     const { pass, onEnd, clock, signal } = this.#options;
-    const number = ++this.#begun;
     const since = this.#lookSince ?? clock.now();
     // Without our own rules, no other change has an effect.
     const urgent = this.#look === "rules" || clock.now() - since >= OVERDUE_MS;
     const isAwaited = this.#awaited > this.#succeeded;
+    const isBusy = Math.abs(clock.now() - this.#servedAt) < QUIET_MS;
+    if (isBusy && !isAwaited && !urgent)
+      return this.#look === "no" ? null : this.#servedAt + QUIET_MS;
+    const number = ++this.#begun;
     // A pass for unwatched changes may apply nothing, so it can't serve a caller.
     const look = !isAwaited ? this.#look : urgent ? wider(this.#look, "other") : "no";
     const hurry = new AbortController();
@@ -209,6 +216,7 @@ export class ReconcileLoop {
       this.#busySince = undefined;
     }
     this.#succeeded = number;
+    if (isAwaited) this.#servedAt = clock.now();
     for (const done of this.#watching.keys()) done();
     onEnd(undefined);
     if (this.#awaited > number || this.#look !== "no") this.#reconciler.wake();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { changesFirewall } from "../../../network/kernel/watch/monitor-line.ts";
+import { FirewallChanges } from "../../../network/kernel/watch/monitor-line.ts";
 import { answerFaults, mtuFaults, resultsOf, setupFaults } from "./faults.ts";
 import { Questions } from "./questions-loop.ts";
 import { TaskLinks } from "./task-links-loop.ts";
@@ -83,7 +83,18 @@ describe("the questions from inside containers", () => {
     ["add rule ip nat DOCKER tcp dport 80 dnat to 172.17.0.2:80", false],
     ["add element inet f2b-table banned { 192.0.2.9 }", false],
   ])("follow `%s`: %s", (line, isHint) => {
-    expect(changesFirewall(line)).toBe(isHint);
+    expect(new FirewallChanges().has(line)).toBe(isHint);
+  });
+
+  test("don't follow the deletion of the engine's own rule, but of any other in its chain", () => {
+    const firewall = new FirewallChanges();
+    const add = (handle) =>
+      `add rule ip raw PREROUTING ip daddr 10.0.1.4 iifname != "skb1" drop # handle ${handle}`;
+    const drop = (family, handle) => `delete rule ${family} raw PREROUTING handle ${handle}`;
+    const lines = [add(7), drop("ip6", 7), drop("ip", 8), drop("ip", 7)];
+    const afterFlush = [add(9), "delete table ip raw", drop("ip", 9)];
+    expect(lines.map((line) => firewall.has(line))).toEqual([false, true, true, false]);
+    expect(afterFlush.map((line) => firewall.has(line))).toEqual([false, true, true]);
   });
 });
 

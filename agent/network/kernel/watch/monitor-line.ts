@@ -40,6 +40,8 @@ export function toldBy(line: string): MonitorEvent {
   if (port !== "") return { kind: "port", port: identifier(port), bridge };
   // A removed port needs no work.
   if (line.endsWith(" event FEATURE CHANGE ") || /^Deleted \d+: veth/.test(line)) return "nothing";
+  // The kernel adds this address a second after a device comes up, and no plan needs it.
+  if (/ inet6 fe80::\S+ scope link /.test(line)) return "nothing";
   return /sk[bnx]/.test(line) ? "look" : "nothing";
 }
 
@@ -57,7 +59,7 @@ export function isOfOwnNamespace(line: string): boolean {
 const OUR_TABLE = / (?:inet|bridge|netdev) skep(?:_vxlan|_zones|_names|_tcp|_limits)?\b/;
 /** Matches changes to the iptables chains that let our packets through the engine's filters. */
 const UNDER_US =
-  /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER|SKEP-))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b/;
+  /^(?:delete|destroy) (?:table |chain |rule \S+ \S+ (?:FORWARD|DOCKER-USER))|^(?:add|create) chain \S+ \S+ DOCKER-USER\b|^\w+ rule \S+ \S+ SKEP-/;
 
 /**
  * Returns "rules" for a change to our nftables tables, and "other" for one that UNDER_US matches.
@@ -73,11 +75,25 @@ export function touchedBy(line: string): "rules" | "other" | undefined {
 const RULE_OR_CHAIN = /^\w+ (?:rule|chain|table) /;
 /** Blocklists change all the time, but only a private address is likely to be a task's. */
 const PRIVATE_ELEMENT = /^\w+ element .* (?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
-/** Engines change these chains with every container or network. */
+/** Engines change these chains with every container or network. A check restores Skep's own. */
 const OF_ENGINE =
-  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING .*iifname != |nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK))/;
+  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING .*iifname != |nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK|SKEP-))/;
 
-/** True for a change that may make a firewall drop the tasks' packets, or end that. */
-export function changesFirewall(line: string): boolean {
-  return (RULE_OR_CHAIN.test(line) || PRIVATE_ELEMENT.test(line)) && !OF_ENGINE.test(line);
+const RAW_RULE = /^(\w+) rule (\w+) raw PREROUTING .*\bhandle (\d+)/;
+
+/** Reads the lines of `nft --handle monitor`. The deletion of a rule has only its handle. */
+export class FirewallChanges {
+  /** The engine's rules in the chain that it shares with others, by family and handle. */
+  readonly #rawRules = new Set<string>();
+
+  /** True for a change that may make a firewall drop the tasks' packets, or end that. */
+  has(line: string): boolean {
+    // A new table counts its handles from the start.
+    if (/^\w+ table \w+ raw\b/.test(line)) this.#rawRules.clear();
+    const [, verb, ...rule] = RAW_RULE.exec(line) ?? [];
+    if (verb === "delete" && this.#rawRules.delete(rule.join())) return false;
+    if (!OF_ENGINE.test(line)) return RULE_OR_CHAIN.test(line) || PRIVATE_ELEMENT.test(line);
+    if (verb !== undefined) this.#rawRules.add(rule.join());
+    return false;
+  }
 }

@@ -10,7 +10,7 @@ import type { Clock } from "../../../../shared/util/clock.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import {
   type BridgePort,
-  changesFirewall,
+  FirewallChanges,
   type Removed,
   toldBy,
   touchedBy,
@@ -71,18 +71,23 @@ export async function watchForeign(options: WatcherOptions, signal: AbortSignal)
 
 /** Runs one `nft monitor` after the other, until one ends by itself or `signal` aborts. */
 async function followRules(options: WatcherOptions, signal: AbortSignal): Promise<void> {
+  const firewall = new FirewallChanges();
   for (;;) {
     const end = new AbortController();
     abortWith(end, [signal]);
-    if ((await runRuleMonitor(options, end.signal)) === "ended") return end.abort();
+    if ((await runRuleMonitor(options, firewall, end.signal)) === "ended") return end.abort();
     void sleep(options.clock, OVERLAP_MS, end.signal).then(() => end.abort());
   }
 }
 
 /** A monitor that is "old" goes on until `signal` aborts. */
-function runRuleMonitor(options: WatcherOptions, signal: AbortSignal): Promise<"old" | "ended"> {
+function runRuleMonitor(
+  options: WatcherOptions,
+  firewall: FirewallChanges,
+  signal: AbortSignal,
+): Promise<"old" | "ended"> {
   const { commands, clock } = options;
-  const read = ruleReader(options);
+  const read = ruleReader(options, firewall);
   let hasHeard = false;
   return new Promise((resolve, reject) => {
     const onAge = (): void => resolve(signal.aborted ? "ended" : "old");
@@ -91,21 +96,26 @@ function runRuleMonitor(options: WatcherOptions, signal: AbortSignal): Promise<"
       hasHeard = true;
       read(line);
     };
-    commands.follow("nft", ["monitor"], onLine, signal).then(() => resolve("ended"), reject);
+    commands
+      .follow("nft", ["--handle", "monitor"], onLine, signal)
+      .then(() => resolve("ended"), reject);
   });
 }
 
 /**
  * Reads `nft monitor`, which prints a transaction's changes and then the process that made them.
  */
-function ruleReader({ isOwn, onForeign, onFirewall }: WatcherOptions): (line: string) => void {
+function ruleReader(
+  { isOwn, onForeign, onFirewall }: WatcherOptions,
+  firewall: FirewallChanges,
+): (line: string) => void {
   let touched: "rules" | "other" | undefined;
   let isFirewall = false;
   return (line) => {
     // The monitor has lost events. Our own large transactions can cause that too.
     if (line.startsWith("# ERROR")) onForeign("other");
     if (touched !== "rules") touched = touchedBy(line) ?? touched;
-    isFirewall ||= changesFirewall(line);
+    if (firewall.has(line)) isFirewall = true;
     const match = /^# new generation \d+ by process (\d+)(?: \((.*)\))?/.exec(line);
     if (match === null) return;
     const isForeign = !isOwn(Number(match[1]), match[2] ?? "");
