@@ -66,6 +66,7 @@ import { createPageGuard } from "./adapters/page-guard.ts";
 import { answerRaised } from "./adapters/raised-answers.ts";
 import { answerRemoteCall, upgradeRemoteCall } from "./adapters/remote-tasks.ts";
 import { writeStack } from "./adapters/stack-calls.ts";
+import { followStackSender } from "./adapters/stack-senders.ts";
 import { narrowTo } from "./adapters/task-container.ts";
 import { pruneVolumes } from "./adapters/volume-prune.ts";
 import {
@@ -213,6 +214,7 @@ function endOf(response: ServerResponse, closed: AbortSignal): AbortSignal {
 async function answer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { incoming, target, query } = exchange;
   const destination = destinationOf(incoming.method ?? "GET", target.path, query);
+  followStackSender(parts, exchange);
   if (await forwardMalformed(parts, exchange)) return;
   if (destination !== "node" && destination !== "engine") {
     await managerToStart(parts.life, exchange);

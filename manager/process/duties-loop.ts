@@ -11,6 +11,7 @@ import { startRotationLoop } from "../ca/rotation-loop.ts";
 import { isForceUnrecorded, recordForcedCluster } from "../ca/succession.ts";
 import { createNetwork, INGRESS_SPEC } from "../control/network-writes.ts";
 import { startDeciding } from "../duties/deciding-duties.ts";
+import { STACK_SENT } from "../scheduler/sent-stacks.ts";
 import { dropSurplusTasks } from "../task-limit/limit-loop.ts";
 import { followLeadership } from "./leader-loop.ts";
 import type { ManagerBase, ManagerServices } from "./services-driver.ts";
@@ -44,7 +45,9 @@ export function runDutiesWhileLeading(base: ManagerBase, services: ManagerServic
       (signal) => startRotationLoop(common, signal),
       (signal) => {
         const options = { ...common, usage: telemetry.recent, formerAddresses };
-        services.scheduler = startDeciding(options, signal);
+        const scheduler = startDeciding(options, signal);
+        services.scheduler = scheduler;
+        common.views.publish(STACK_SENT, (stack) => scheduler.noteSent(stack), signal);
         signal.addEventListener("abort", () => {
           services.scheduler = undefined;
         });

@@ -119,6 +119,13 @@ export class SchedulerLoop implements NewTaskPlacer {
     };
   }
 
+  /** See sent-stacks.ts. */
+  noteSent(stack: string): void {
+    this.#view.volumes.noteSent(stack, this.#options.clock.now());
+    this.#triedAt = -1;
+    this.#wake();
+  }
+
   /** The answers hold for one write. */
   refuges(): Refuges {
     return new Refuges(this.#view);

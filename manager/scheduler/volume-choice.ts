@@ -37,7 +37,7 @@ import type { SchedulerView } from "./scheduler-view.ts";
 
 /**
  * A volume's first task waits this long for other services that share the volume, because their
- * constraints count too. `docker stack deploy` sends a stack's services one by one.
+ * constraints count too. A stack's tasks wait only until it is complete (sent-stacks.ts).
  */
 const SETTLE_MS = 1_000;
 const STACK_SETTLE_MS = 3_000;
@@ -428,10 +428,11 @@ function preferredNodes({ view, task }: VolumeTask, { names }: Sharers): readonl
 
 function settlesAt({ volumes }: SchedulerView, task: Task, now: Instant): Instant {
   const service = volumes.service(task.serviceId);
-  if (service === undefined) return now;
+  // `skep up` writes a whole stack at once.
+  if (service === undefined || service.files !== undefined) return now;
   const grewAt = volumes.stackGrewAt(service);
-  const updatedAt = service.files === undefined ? service.updateStatus?.startedMs : undefined;
-  const since = Math.max(grewAt ?? service.meta.createdMs, updatedAt ?? 0);
+  const since = Math.max(grewAt ?? service.meta.createdMs, service.updateStatus?.startedMs ?? 0);
+  if ((volumes.stackSentAt(service) ?? Number.NEGATIVE_INFINITY) >= since) return now;
   // A time in the future comes from an earlier leader's clock.
   return since > now ? now : since + (grewAt === undefined ? SETTLE_MS : STACK_SETTLE_MS);
 }

@@ -96,6 +96,8 @@ export class VolumeView implements VolumeRecords {
   readonly #keepers = new Map<string, Map<ServiceId, number>>();
   /** When each stack got its newest service. */
   readonly #stacks = new Map<string, Instant>();
+  /** When a client last finished sending each of those stacks. */
+  readonly #sent = new Map<string, Instant>();
 
   static of(tx: ReadTx): VolumeView {
     const view = new VolumeView();
@@ -391,6 +393,14 @@ export class VolumeView implements VolumeRecords {
     return this.#stacks.get(spec.Labels?.[STACK_LABEL] ?? "");
   }
 
+  stackSentAt({ spec }: Service): Instant | undefined {
+    return this.#sent.get(spec.Labels?.[STACK_LABEL] ?? "");
+  }
+
+  noteSent(stack: string, now: Instant): void {
+    if (this.#stacks.has(stack)) this.#sent.set(stack, now);
+  }
+
   #putPolicy(waits: boolean): void {
     if (waits === this.waitsForVolumes) return;
     this.waitsForVolumes = waits;
@@ -474,7 +484,7 @@ export class VolumeView implements VolumeRecords {
   }
 
   #removeService({ id, spec }: Service): void {
-    this.#stacks.delete(spec.Labels?.[STACK_LABEL] ?? "");
+    for (const times of [this.#stacks, this.#sent]) times.delete(spec.Labels?.[STACK_LABEL] ?? "");
     this.followers.put(id, undefined);
     this.#undeclare(id);
   }

@@ -74,6 +74,7 @@ test("skepd keeps only the known routes of the gateway from its clients", () => 
     "GET /version",
     "POST /agent/audit",
     "POST /agent/image-of-data",
+    "POST /agent/stacks/:id/sent",
     "POST /agent/uploads/:id",
     "POST /swarm/init",
     "POST /swarm/join",

@@ -1,6 +1,7 @@
 /** Deploys a whole stack in one Raft entry, and keeps the versions that it can go back to. */
 
 import type { ManagerFeature } from "../../api/feature.ts";
+import { noteStackSent } from "../../scheduler/sent-stacks.ts";
 import { noteChanges } from "./changes.ts";
 import { deployStack } from "./deploy.ts";
 import { notePrune } from "./docker-deploys.ts";
@@ -35,6 +36,7 @@ export const STACKS: ManagerFeature = {
     "begin-command": beginCommand,
     "announce-stack-removal": announceRemoval,
     "deploy-stack": deployStack,
+    "note-stack-sent": noteStackSent,
     "roll-back-stack": rollBackStack,
     "check-stack-rollback": checkStackRollback,
     "change-variables": changeVariables,

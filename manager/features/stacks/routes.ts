@@ -1,8 +1,9 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 
+import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
 import { questionError } from "../../../shared/domain/api/findings.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
-import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
+import { noRoute, refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
 import {
@@ -171,7 +172,16 @@ const tellStart: HandlerOf<"GET /skep/v1/command-start"> = async (request, ports
   return json({ ...value, ...(WithVariables.length > 0 && { WithVariables }) });
 };
 
+/** For skepd alone, which sees the client's connection. */
+const noteSent: Handler = async (request, { control }) => {
+  if (request.header(AGENT_HEADER) === undefined) throw noRoute();
+  const asked = { action: "note-stack-sent", subject: idOf(request), argumentsJson: request.body };
+  await write(control.actOnCluster(asked, request.signal));
+  return json({});
+};
+
 export const STACK_ROUTES: readonly Route[] = [
+  { method: "POST", path: "/agent/stacks/:id/sent", access: "admin", handler: noteSent },
   {
     method: "GET",
     path: START_PATH,
