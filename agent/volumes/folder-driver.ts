@@ -1,18 +1,7 @@
 /** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it, in path jobs. */
 
 import { existsSync, readdirSync } from "node:fs";
-import {
-  access,
-  constants,
-  lstat,
-  mkdir,
-  opendir,
-  rename,
-  rm,
-  rmdir,
-  stat,
-  statfs,
-} from "node:fs/promises";
+import { access, constants, lstat, mkdir, rename, rm, rmdir, stat, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   isDraft,
@@ -21,7 +10,7 @@ import {
   writeFileAtomic,
 } from "../../shared/node/atomic-file.ts";
 import { unlessMissing } from "../../shared/node/optional-files.ts";
-import { outputOf } from "../../shared/node/programs/run.ts";
+import { BRIEF, outputOf, ProgramError, runProgram } from "../../shared/node/programs/run.ts";
 import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
 import type { Disk } from "./disk.ts";
@@ -38,11 +27,14 @@ export const folderIdOf: PathJob<string, string | undefined> = pathJob(
   },
 );
 
-/** A missing folder is empty too. */
-export const isEmpty: PathJob<string, boolean> = pathJob("is empty", async (path: string) => {
-  await using folder = await opendir(path).catch(unlessMissing);
-  return ((await folder?.read()) ?? null) === null;
-});
+/** A missing folder is empty too. Each task with a volume waits for this, so it starts no helper. */
+export async function isEmpty(path: string): Promise<boolean> {
+  const words = ["find", `${path}/`, "-mindepth", "1", "-maxdepth", "1", "-print", "-quit"];
+  const outcome = await runProgram(words, { ...BRIEF, env: { ...process.env, LC_ALL: "C" } });
+  const isMissing = outcome.stderr.trimEnd().endsWith(": No such file or directory");
+  if (outcome.code !== 0 && !isMissing) throw new ProgramError(words, outcome);
+  return outcome.stdout === "";
+}
 
 export const fileSystemOf: PathJob<string, { readonly type: number; readonly freeBytes: number }> =
   pathJob("file system", async (path: string) => {

@@ -102,6 +102,13 @@ export class VolumeStore {
     }
   }
 
+  /** True also for a missing volume, and false for one that is not on this node's disk. */
+  async isEmpty(name: string, signal: AbortSignal): Promise<boolean> {
+    const volume = await this.#volumes.find(name, signal);
+    if (volume === undefined) return true;
+    return volume.identity !== EXTERNAL && this.#disk.isEmpty(await this.#reach(volume.hostPath));
+  }
+
   /** Returns undefined also for an empty volume that a stopped container keeps in the engine. */
   async find(name: string, signal: AbortSignal): Promise<VolumeFolder | undefined> {
     const found = await this.#inspect(name, signal);

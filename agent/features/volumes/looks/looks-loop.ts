@@ -16,7 +16,6 @@ import {
 } from "../../../../shared/domain/volumes/looks-topic.ts";
 import { writtenPathOf } from "../../../../shared/domain/volumes/plain-folders.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
-import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { untilAborted } from "../../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../../../shared/util/clock.ts";
@@ -112,15 +111,12 @@ export class LooksLoop {
   }
 
   async #findEmptyVolumes({ task, spec }: RunnableTask): Promise<void> {
-    const { store, disk, clock } = this.#ports;
+    const { store, clock } = this.#ports;
     for (const { Type, Source: name = "" } of mountsOf(spec)) {
       // No later task finds a volume that is named after this one.
       if (Type !== "volume" || !isVolumeName(name) || name.includes(task.id)) continue;
       const fromMs = clock.now() - TICK_MS;
-      const isEmpty = await this.#try(name, async (signal) => {
-        const volume = await store.find(name, signal);
-        return !volume || (volume.identity !== EXTERNAL && (await disk.isEmpty(volume.path)));
-      });
+      const isEmpty = await this.#try(name, (signal) => store.isEmpty(name, signal));
       const tasks = this.#seeding.get(name)?.tasks ?? new Set();
       if (isEmpty) this.#seeding.set(name, { fromMs, tasks: tasks.add(task.id) });
     }
