@@ -31,6 +31,7 @@ export function askedServers(
   inFile: readonly string[],
   overlays: readonly OverlayPlan[],
 ): readonly IpAddress[] {
+  if (inFile.length === 0) return [];
   const ours = new Set(overlays.flatMap(({ subnets }) => subnets.map(({ gateway }) => gateway)));
   const known = inFile.flatMap((text) => parseIpAddress(text) ?? []);
   return known.filter((one) => !isIpv6(one) && !ours.has(one) && !one.startsWith("127."));

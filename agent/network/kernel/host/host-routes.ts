@@ -5,6 +5,7 @@
 import { contains, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import type { Overlay } from "../../segments.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
+import { cachedByObject } from "../mesh/mesh-ports.ts";
 import { isOverlayDevice } from "../names.ts";
 
 /** Maps each address that this host depends on to a description, such as "a router". */
@@ -37,6 +38,11 @@ export function advertisedDevices(routes: readonly RouteView[]): readonly string
   return [...new Set(heard.flatMap(({ dev }) => dev ?? []))];
 }
 
+/** Each pass asks about every network, and each container adds an address. */
+const parsed = cachedByObject((ways: HostRoutes) =>
+  [...ways].map(([text, what]) => ({ text, what, address: parseIp(text) })),
+);
+
 /** Returns why the overlay cannot be on this host, or undefined if it can. */
 export function blockedBy(
   { subnets }: Pick<Overlay, "subnets">,
@@ -44,8 +50,7 @@ export function blockedBy(
 ): string | undefined {
   for (const { subnet } of subnets) {
     const cidr = parseCidr(subnet);
-    for (const [text, what] of ways) {
-      const address = parseIp(text);
+    for (const { text, what, address } of parsed(ways)) {
       if (cidr === undefined || address === undefined || !contains(cidr, address)) continue;
       return `its subnet ${subnet} would take ${text} (${what}) away from this host`;
     }

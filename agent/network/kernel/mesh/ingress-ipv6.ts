@@ -16,8 +16,13 @@ const PREFIX = 0xfd53_6b65_7000n << 80n;
 const PREFIX_BITS = 96;
 const MTU_OPTION = "com.docker.network.driver.mtu";
 
+/** Each pass needs the addresses of all tasks with a published port. */
+const derivedAddresses = new Map<IpAddress, IpAddress | undefined>();
+const MOST_REMEMBERED = 65_536;
+
 export function ingressIpv6(ipv4: IpAddress): IpAddress | undefined {
-  return parseIpAddress(within(ipv4));
+  if (derivedAddresses.size >= MOST_REMEMBERED) derivedAddresses.clear();
+  return derivedAddresses.getOrInsertComputed(ipv4, () => parseIpAddress(within(ipv4)));
 }
 
 function within(ipv4: string): string {

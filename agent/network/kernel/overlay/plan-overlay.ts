@@ -12,6 +12,7 @@ import { overlayMtu, packetSizes, widestEncrypted } from "../../packet-sizes.ts"
 import type { Overlay } from "../../segments.ts";
 import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
+import { cachedByObject } from "../mesh/mesh-ports.ts";
 import { bridgeName, vxlanName } from "../names.ts";
 import { isIpv6, type Peer, type Topology, virtualIpsOn } from "../topology.ts";
 
@@ -123,6 +124,10 @@ function isOn({ gateways }: Peer, { networkId }: Overlay, { networks }: Topology
   return gateways.some(({ overlayId }) => segments.has(overlayId));
 }
 
+const membersByOverlay = cachedByObject(({ members }: Topology) =>
+  Map.groupBy(members, ({ overlayId }) => overlayId),
+);
+
 function entriesOf(overlay: Overlay, topology: Topology, networkHost: string): OverlayEntries {
   const neighbours = new Map<IpAddress, MacAddress>();
   const forwards = new Map<MacAddress, IpAddress | "">();
@@ -142,9 +147,8 @@ function entriesOf(overlay: Overlay, topology: Topology, networkHost: string): O
       if (gateway.overlayId === overlay.id) add(gateway.addresses, byNode.get(peer.nodeId));
     }
   }
-  for (const member of topology.members) {
-    if (member.overlayId !== overlay.id || member.networkHost === networkHost) continue;
-    add(member.addresses, byNode.get(member.nodeId));
+  for (const member of membersByOverlay(topology).get(overlay.id) ?? []) {
+    if (member.networkHost !== networkHost) add(member.addresses, byNode.get(member.nodeId));
   }
   for (const mac of sharedHardware(overlay)) {
     const others = topology.peers.filter(
