@@ -32,6 +32,9 @@ type Step = (typeof STEPS)[number];
 const REST_MS = 1_000;
 const MOST_RESTS = 30;
 
+/** The tests' hosts sample more often. */
+const AS_INSTALLED = ["--usage-interval", "5s"];
+
 interface Cluster {
   readonly hosts: Hosts;
   readonly seen: Containers;
@@ -133,7 +136,9 @@ export const program = declare({
     const clusterOf = async (side: Side): Promise<Cluster> => {
       const orchestrator = side === "engine" || side === "swarm" ? "swarm" : "skep";
       if (clusters.has(orchestrator)) return clusters.get(orchestrator);
-      const hosts = run.keep(await startHosts({ count: 3, orchestrator, program }));
+      const hosts = run.keep(
+        await startHosts({ count: 3, orchestrator, program, flags: AS_INSTALLED }),
+      );
       const seen = new Containers();
       hosts.image();
       await hosts.init();

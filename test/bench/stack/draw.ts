@@ -18,6 +18,7 @@ export interface Stack {
 }
 
 const FIRST_PORT = 8100;
+export const WITH_DATA = ["sh", "-c", "date >>/data/starts && exec /bin/httpd -f -p 8080"];
 
 /** An application has six services and 12 tasks, three networks, two volumes and a port. */
 export function drawStack(name: string, seed: number, applications: number): Stack {
@@ -51,6 +52,7 @@ export function stackFile({ services }: Stack, version: number): string {
     name,
     {
       image: WEB_IMAGE,
+      command: volume && WITH_DATA,
       environment: { VERSION: String(version) },
       networks,
       volumes: volume && [`${volume}:/data`],

@@ -5,7 +5,7 @@ import { SKEP } from "../../lib/cluster.ts";
 import { WEB_IMAGE } from "../../lib/engine.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { type Container, type Containers, engineOf, SERVICE_LABEL } from "./containers.ts";
-import { type Service, type Stack, stackFile } from "./draw.ts";
+import { type Service, type Stack, stackFile, WITH_DATA } from "./draw.ts";
 
 export interface Deployer {
   deploy(version: number): Promise<unknown>;
@@ -87,6 +87,7 @@ async function create(engine: ApiClient, stack: Stack, service: Service): Promis
   const { name, networks, volume } = service;
   const body = {
     Image: WEB_IMAGE,
+    Cmd: volume && WITH_DATA,
     Labels: { [SERVICE_LABEL]: `${stack.name}_${name}` },
     HostConfig: { NetworkMode: networks[0], Binds: volume && [`${stack.name}_${volume}:/data`] },
     NetworkingConfig: { EndpointsConfig: Object.fromEntries(networks.map((one) => [one, {}])) },
