@@ -105,7 +105,7 @@ async function runIn(
     if (parts.length === 3) resolve(parts);
   };
   const onExit = (): void => reject(new Error("the shell that ran it has ended"));
-  const timer = setTimeout(resolve, options.limitMs);
+  const timer = setTimeout(() => resolve(undefined), options.limitMs);
   shell.once("exit", onExit).stdout.setEncoding("utf8").on("data", onOutput);
   shell.stdin.write(scriptOf(words, options, mark));
   const [stdout = "", end] =
