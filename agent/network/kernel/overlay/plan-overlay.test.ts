@@ -6,6 +6,7 @@ import { filePath } from "../commands/command-text.ts";
 import { entriesThere, groupEntries, vxlanState } from "../commands/links.ts";
 import type { Peer, Topology, TopologyMember } from "../topology.ts";
 import { DOCKER_NETWORKS } from "./engine-network.ts";
+import { planDevices } from "./plan-devices.ts";
 import {
   addVxlan,
   createBridge,
@@ -285,4 +286,53 @@ test("accepts frames from nodes that share a segment's gateway address", () => {
   expect([...entries.origins]).toEqual([[macOf([shared]), [peer(2).addr]]]);
   expect([...entries.forwards]).toEqual([]);
   expect(plan({ ...of, networks: [second] }, second).entries.origins.size).toBe(0);
+});
+
+describe("the commands for an overlay whose state is unknown", () => {
+  const wanted = plan(topology([peer(2)], [member(5, 2)]));
+  const bridge = {
+    ...{ ifname: "skbfront", address: wanted.mac, flags: ["UP"] },
+    addr_info: [{ local: "10.0.1.2" }],
+  };
+  const info_data = { id: 4097, port: 4789, local: "192.0.2.1", port_range: SOURCE_PORTS };
+  const vxlan = {
+    ...{ ifname: "skxfront", master: "skbfront", mtu: 1450, flags: ["UP"] },
+    linkinfo: { info_data },
+  };
+  const neighbours = [...wanted.entries.neighbours, ["10.0.1.99", "02:42:0a:00:01:63"]];
+  const seen = groupEntries(
+    [...wanted.entries.forwards].flatMap(([mac, dst]) => [
+      { mac, ifname: "skxfront", dst },
+      { mac, ifname: "skxfront", master: "skbfront", state: "static", flags: ["sticky"] },
+    ]),
+    neighbours.map(([dst, lladdr]) => ({ dst, lladdr, dev: "skbfront" })),
+  );
+  const commands = (links, overlay = wanted) =>
+    planDevices(overlay, { links, seen, ports: [], host: filePath("/proc/1/ns/net") });
+  const whole = diffEntries(wanted, { neighbours: new Map(), forwards: new Map() });
+  const stale = "neigh del 10.0.1.99 dev skbfront";
+
+  test("only remove a stale entry if the devices are right", () => {
+    const planned = commands([bridge, vxlan]);
+    expect(planned).toMatchObject({ removals: [], inTunnels: [], ip: [stale] });
+    expect(planned.bridge.filter((line) => line.startsWith("fdb"))).toEqual([]);
+  });
+
+  test("write the neighbours again after the bridge's address, which makes the kernel drop them", () => {
+    const { ip: lines } = commands([{ ...bridge, address: "02:00:00:00:00:01" }, vxlan]);
+    expect(lines[0]).toBe(`link set skbfront address ${wanted.mac}`);
+    expect(lines.slice(-3)).toEqual([...whole.ip, stale]);
+  });
+
+  test("give a replaced VXLAN device all entries, whatever the old one had", () => {
+    const planned = commands([bridge, { ...vxlan, mtu: 1400 }]);
+    expect(planned.removals).toEqual(["link del skxfront"]);
+    expect(planned.bridge.slice(1)).toEqual(whole.bridge);
+  });
+
+  test("make an encrypted network's device in the tunnels' namespace alone", () => {
+    const planned = commands([bridge], { ...wanted, encrypted: true });
+    expect(planned.inTunnels).toEqual([expect.stringMatching(/^link add skxfront netns /)]);
+    expect(planned.ip.join()).not.toContain("link add");
+  });
 });
