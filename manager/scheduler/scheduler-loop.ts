@@ -121,7 +121,7 @@ export class SchedulerLoop implements NewTaskPlacer {
 
   /** See sent-stacks.ts. */
   noteSent(stack: string): void {
-    this.#view.volumes.noteSent(stack, this.#options.clock.now());
+    this.#view.volumes.arrivals.noteSent(stack, this.#options.clock.now());
     this.#triedAt = -1;
     this.#wake();
   }

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
+import { decodeStackVersion } from "../../shared/domain/gen/objects.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { node, revision, service, task } from "../../test/lib/objects.ts";
@@ -19,13 +20,14 @@ async function leader() {
     for (const id of ["a", "b"]) tx.create("node", node(id));
   });
   scheduler.start(stop.signal);
-  const create = (name, fields = {}) =>
+  const create = (name, { isWhole = false } = {}) =>
     store.update((tx) => {
       const Labels = { "com.docker.stack.namespace": "shop" };
-      const created = { ...service(name, mounting([name], { Labels })), ...fields };
+      const created = { ...service(name, mounting([name], { Labels })), specSince: tx.index };
       tx.create("service", created);
       tx.create("specRevision", revision(created));
       tx.create("task", task(name, name, { slot: 1 }));
+      if (isWhole) tx.create("stackVersion", decodeStackVersion({ id: "shop@1", stack: "shop" }));
     });
   const placedAfter = async (ms) => {
     await clock.advance(ms);
@@ -51,8 +53,10 @@ test("the end of a client's deploy ends that wait, but not the next deploy's", a
   expect(await placedAfter(10)).toBe(1);
 });
 
-test("a stack that arrives whole does not wait", async () => {
+test("a stack that arrives whole does not wait, but a service that is sent later does", async () => {
   const { create, placedAfter } = await leader();
-  await create("db", { files: ["shop/compose.yaml"] });
+  await create("db", { isWhole: true });
+  expect(await placedAfter(10)).toBe(1);
+  await create("cache");
   expect(await placedAfter(10)).toBe(1);
 });

@@ -1,6 +1,6 @@
 /**
  * `docker stack deploy` sends a stack's services one by one, and a new volume's first task waits for
- * the others (volume-choice.ts). skepd sees when that client has finished, which ends the wait.
+ * the others (../volumes/stack-arrivals.ts). skepd sees that client finish, which ends the wait.
  */
 import type { ClusterAction } from "../api/action.ts";
 import type { DutyView } from "../topics/duty-views.ts";

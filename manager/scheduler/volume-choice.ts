@@ -35,13 +35,6 @@ import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 
-/**
- * A volume's first task waits this long for other services that share the volume, because their
- * constraints count too. A stack's tasks wait only until it is complete (sent-stacks.ts).
- */
-const SETTLE_MS = 1_000;
-const STACK_SETTLE_MS = 3_000;
-
 /** A person must choose which of the volumes to give up. */
 const ANY_NAME = ["NAME"];
 
@@ -103,7 +96,8 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
       : chooseHome(input, homes, now);
   }
   const isFirst = needs.some(({ home }) => home === undefined) && homes.length === 0;
-  const until = isFirst && view.nodeCount > 1 ? settlesAt(view, task, now) : now;
+  const service = isFirst && view.nodeCount > 1 && view.volumes.service(task.serviceId);
+  const until = service ? view.volumes.arrivals.settlesAt(service, now) : now;
   if (until > now) return { kind: "wait", reason: otherError(""), until };
   return { kind: "any", tests: testsOf(input, sharers) };
 }
@@ -424,17 +418,6 @@ function preferredNodes({ view, task }: VolumeTask, { names }: Sharers): readonl
   return [...running.map((use) => use.task), ...homes].flatMap(
     ({ nodeId }) => view.node(nodeId) ?? [],
   );
-}
-
-function settlesAt({ volumes }: SchedulerView, task: Task, now: Instant): Instant {
-  const service = volumes.service(task.serviceId);
-  // `skep up` writes a whole stack at once.
-  if (service === undefined || service.files !== undefined) return now;
-  const grewAt = volumes.stackGrewAt(service);
-  const since = Math.max(grewAt ?? service.meta.createdMs, service.updateStatus?.startedMs ?? 0);
-  if ((volumes.stackSentAt(service) ?? Number.NEGATIVE_INFINITY) >= since) return now;
-  // A time in the future comes from an earlier leader's clock.
-  return since > now ? now : since + (grewAt === undefined ? SETTLE_MS : STACK_SETTLE_MS);
 }
 
 /** Best is a node with room for all sharers at once; next, one that each of them could use. */

@@ -4,7 +4,6 @@
  */
 
 import { runOf } from "../../shared/domain/labels/run-label.ts";
-import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type {
   AwaitedVolume,
   Cluster,
@@ -28,7 +27,6 @@ import {
 import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { cached } from "../../shared/util/cached.ts";
-import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { deleteFrom } from "../../shared/util/delete-from.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
@@ -49,6 +47,7 @@ import {
 } from "./policy.ts";
 import type { VolumeRecords } from "./records.ts";
 import { isReplicated } from "./replicated.ts";
+import { StackArrivals } from "./stack-arrivals.ts";
 import { isTracked, trackedVolumesOf } from "./ties.ts";
 
 /** A task's mount of a volume. */
@@ -94,10 +93,7 @@ export class VolumeView implements VolumeRecords {
   readonly #copies = new Map<string, Map<string, VolumeCopy>>();
   /** The answers of `keeperSlotOf`, by the volume's name, until one of its tasks or a node changes. */
   readonly #keepers = new Map<string, Map<ServiceId, number>>();
-  /** When each stack got its newest service. */
-  readonly #stacks = new Map<string, Instant>();
-  /** When a client last finished sending each of those stacks. */
-  readonly #sent = new Map<string, Instant>();
+  readonly arrivals: StackArrivals = new StackArrivals();
 
   static of(tx: ReadTx): VolumeView {
     const view = new VolumeView();
@@ -149,6 +145,10 @@ export class VolumeView implements VolumeRecords {
         if (before?.status.state !== after?.status.state || before?.spec !== after?.spec)
           this.#touchFaulty();
         if (before?.heardRestoreMs !== after?.heardRestoreMs) this.revision++;
+        break;
+      case "stackVersion":
+        if (after !== undefined) this.arrivals.putVersion(after);
+        else this.arrivals.removeVersion(before);
         break;
       case "volumeHome":
         this.#putHome((after ?? before).id, after);
@@ -388,19 +388,6 @@ export class VolumeView implements VolumeRecords {
     return this.#nodes.values();
   }
 
-  /** When the newest service of this one's stack was created; undefined outside a stack. */
-  stackGrewAt({ spec }: Service): Instant | undefined {
-    return this.#stacks.get(spec.Labels?.[STACK_LABEL] ?? "");
-  }
-
-  stackSentAt({ spec }: Service): Instant | undefined {
-    return this.#sent.get(spec.Labels?.[STACK_LABEL] ?? "");
-  }
-
-  noteSent(stack: string, now: Instant): void {
-    if (this.#stacks.has(stack)) this.#sent.set(stack, now);
-  }
-
   #putPolicy(waits: boolean): void {
     if (waits === this.waitsForVolumes) return;
     this.waitsForVolumes = waits;
@@ -465,9 +452,8 @@ export class VolumeView implements VolumeRecords {
   }
 
   #putService(service: Service): void {
-    const { id, spec, specVersion, meta } = service;
-    const stack = spec.Labels?.[STACK_LABEL];
-    if (stack) this.#stacks.set(stack, Math.max(meta.createdMs, this.#stacks.get(stack) ?? 0));
+    const { id, spec, specVersion } = service;
+    this.arrivals.putService(service);
     this.#putSpec(id, specVersion, spec, service.hasUncheckedVolumes);
     this.followers.put(id, service);
     if (!this.#specs.has(id)) return;
@@ -483,8 +469,9 @@ export class VolumeView implements VolumeRecords {
     this.revision++;
   }
 
-  #removeService({ id, spec }: Service): void {
-    for (const times of [this.#stacks, this.#sent]) times.delete(spec.Labels?.[STACK_LABEL] ?? "");
+  #removeService(service: Service): void {
+    const { id } = service;
+    this.arrivals.removeService(service);
     this.followers.put(id, undefined);
     this.#undeclare(id);
   }
