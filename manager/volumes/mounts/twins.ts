@@ -17,8 +17,10 @@ import {
 
 /** What may stand before a server's name in a command. */
 const LAUNCHER = /^(\S*sh -\w*c |\S*entrypoint\S* |exec )*/;
-/** Clients and Skep derive these labels from the names and the rest of the spec. */
-const DERIVED_LABEL = /^(com\.docker\.|io\.skep\.|skep\.paths$)/;
+/** Clients add such labels to the same file, each its own. They say how a service is run. */
+const OPERATING_LABEL = /^(com\.docker|io\.skep|skep)\./;
+/** The exceptions say who reaches a service, when it works, or on which hardware. */
+const ROLE_LABEL = /^skep\.(address|cron|device|gpus|http|publish)\b/;
 const PREFIX = /^[^_/]+_/;
 
 /** Twins have the same key. A database has no twin on a storage that is not the one of its data. */
@@ -66,7 +68,7 @@ function withoutName(service: Described): readonly unknown[] {
     Secrets.map(({ SecretName }) => inStack(SecretName)),
     Configs.map(({ ConfigName }) => inStack(ConfigName)),
     Object.entries({ ...container.Labels, ...spec.Labels })
-      .filter(([name]) => !DERIVED_LABEL.test(name))
+      .filter(([name]) => !OPERATING_LABEL.test(name) || ROLE_LABEL.test(name))
       .map(String),
     (spec.EndpointSpec?.Ports ?? []).flatMap(({ PublishedPort }) => PublishedPort || []),
   ];

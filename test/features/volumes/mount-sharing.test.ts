@@ -1,5 +1,7 @@
 /** Who else has a mount's data: a renamed service, or another node. */
 import { describe, expect, test } from "vitest";
+import { writeSpec } from "../../../manager/control/service-writes.ts";
+import { changedService } from "../../../manager/orchestrator/next-spec.ts";
 import { twinWritersOf } from "../../../manager/volumes/mounts/writers.ts";
 import { app, mount, NODES, nfs, openShop } from "./shop.ts";
 
@@ -49,6 +51,21 @@ describe("a rename", () => {
     expect(shop.cluster.nodesOf("shop_pg")).toEqual([]);
     await shop.cluster.run(25);
     expect(shop.cluster.nodesOf("shop_pg")).toEqual(NODES);
+  });
+
+  test.each([
+    ["skep.start.timeout", "10m", /differ only by their names/],
+    ["skep.shm-size", "256m", /differ only by their names/],
+    ["skep.gpus", "1", /^$/],
+    ["role", "second", /^$/],
+  ])("is told from a second service by what the label %s means", async (name, value, refusal) => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/db"], { Labels: { [name]: value } })]);
+    const { refused } = await shop.up([app("pg", ["data:/db"])], {
+      Files: undefined,
+      guard: "refuse",
+    });
+    expect(refused).toMatch(refusal);
   });
 
   test("of the stack is guarded if both write one volume", async () => {
@@ -101,6 +118,29 @@ describe("a rename", () => {
     await shop.down();
     const { outcomes } = await shop.up([app("new", ["new:/data"]), ...both], { guard: "refuse" });
     expect([outcomes, shop.records()]).toEqual([["new", "goes-on", "goes-on"], 0]);
+  });
+});
+
+describe("a new volume that two services share", () => {
+  test.each(NODES)("goes at once to %s, which only the writer asks for", async (id) => {
+    const shop = await openShop();
+    const both = [app("reader", ["data:/in:ro"]), app("writer", ["data:/out"], { on: id })];
+    await shop.up(both, { seconds: 1 });
+    expect(shop.cluster.homes()).toEqual({ data: id });
+  });
+
+  test.each(NODES)("goes to %s if another client later sends them one by one", async (id) => {
+    const { cluster, up } = await openShop();
+    await up([app("web", ["old:/in"])]);
+    await cluster.store.update((tx) => {
+      const [web] = tx.by("service", "name", "shop_web");
+      const spec = { ...web.spec, TaskTemplate: app("web", ["data:/in"]).TaskTemplate };
+      writeSpec(tx, changedService(web, spec, undefined, cluster.clock.now()), "");
+    });
+    await cluster.run(2);
+    await cluster.create("writer", app("writer", ["data:/out"], { on: id, Image: "other:2" }));
+    await cluster.run();
+    expect(cluster.homes()).toMatchObject({ data: id });
   });
 });
 
