@@ -87,9 +87,10 @@ function holdOf(view: VolumeView, service: Service): Hold | undefined {
   const limit = (!sharesHome(spec) && spec.TaskTemplate?.Placement?.MaxReplicas) || Infinity;
   const meeting = [...view.nodes()].filter((node) => allows(service, node));
   const taken = new Map<string, number>();
-  for (const homes of homesBySlot(view, service)) {
+  for (const present of homesBySlot(view, service)) {
+    const homes = present.map((home) => afterMove(view, service, home));
     const [first] = homes;
-    if (first === undefined || homes.some(({ id }) => view.movesOf(id).some(isUnderWay))) continue;
+    if (first === undefined) continue;
     const allowed = meeting.filter(({ id }) => (taken.get(id) ?? 0) < limit);
     // Without such a node, the task waits for a constraint or for room, as it would without data.
     if (allowed.length === 0) return undefined;
@@ -103,6 +104,13 @@ function holdOf(view: VolumeView, service: Service): Hold | undefined {
       return { cause: "excluded", homes, allowed };
   }
   return undefined;
+}
+
+/** A move is given up if the service excludes its target, unless the last step has begun. */
+function afterMove(view: VolumeView, service: Service, home: VolumeHome): VolumeHome {
+  const move = view.movesOf(home.id).find(isUnderWay);
+  const arrives = move && (move.step === "adopting" || allows(service, view.nodeOf(move.targetId)));
+  return arrives ? { ...home, nodeId: move.targetId, hostname: move.targetHostname } : home;
 }
 
 function allows({ spec }: Service, node: Node | undefined): boolean {
@@ -181,5 +189,7 @@ function moveAdvice(view: VolumeView, away: readonly VolumeHome[], target: Node)
   const move = `\`${sh`skep volume move ${names[0] ?? ""} ${node}`}\``;
   const lifts = liftCommands(view, names, target);
   const steps = lifts.length === 0 ? move : `\`${inOrder(lifts)}\` and then ${move}`;
-  return `To move the data to ${host} first, run ${steps}. If that node has a copy that is right, run ${use} in place of the move`;
+  const isBusy = away.some(({ id }) => view.movesOf(id).some(isUnderWay));
+  const wait = isBusy ? "wait until `skep volume moves` shows no move of them under way, and " : "";
+  return `To move the data to ${host} first, ${wait}run ${steps}. If that node has a copy that is right, run ${use} in place of the move`;
 }
