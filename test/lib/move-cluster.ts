@@ -6,7 +6,7 @@ import { followNeeds } from "../../agent/task-needs/needs-loop.ts";
 import { parseAction } from "../../manager/api/action.ts";
 import type { DutyPorts } from "../../manager/api/feature.ts";
 import { VOLUME_COPIES } from "../../manager/features/volume-copies/feature.ts";
-import { beginMove } from "../../manager/features/volume-moves/begin.ts";
+import { ensureMove } from "../../manager/features/volume-moves/begin.ts";
 import { VOLUME_MOVES } from "../../manager/features/volume-moves/feature.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import { newMeta } from "../../manager/store/new-meta.ts";
@@ -183,7 +183,7 @@ export class MoveCluster extends VolumeCluster {
     return this.ask("move-volume", "", { Name, Node, DryRun });
   }
 
-  restore(name: string, nodeId?: string): Promise<VolumeMove> {
+  restore(name: string, nodeId?: string, id = "1a2b3c4d"): Promise<VolumeMove> {
     return this.store.update((tx) => {
       for (const [Name, text] of Object.entries({ repository: "/backups", password: "secret" })) {
         const secret = {
@@ -195,9 +195,9 @@ export class MoveCluster extends VolumeCluster {
         if (tx.get("secret", secret.id) === undefined) tx.create("secret", secret);
       }
       const secrets = { repository: "repository", password: "password" };
-      const snapshot = { id: "1a2b3c4d", takenMs: 1, bytes: 500, secrets };
+      const snapshot = { id, takenMs: 1, bytes: 500, secrets };
       const target = nodeId === undefined ? undefined : tx.get("node", nodeId as NodeId);
-      return beginMove(
+      return ensureMove(
         tx,
         { name, target, cause: "restore", given: new Map([[name, { snapshot }]]) },
         this.#context(),

@@ -25,7 +25,7 @@ import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { beginMove } from "../volume-moves/begin.ts";
+import { ensureMove } from "../volume-moves/begin.ts";
 import { reportMove } from "../volume-moves/report.ts";
 import { isBound } from "./bound.ts";
 import { findJob } from "./jobs.ts";
@@ -83,7 +83,7 @@ export const restoreVolumes: AnsweringAction<MoveReport> = (document) => {
     }
     const [name = ""] = names;
     const target = Node === undefined ? undefined : lookUpNode(tx, Node);
-    const move = beginMove(
+    const move = ensureMove(
       tx,
       { name, target, cause: "restore", given: snapshots, isDryRun: DryRun },
       context,

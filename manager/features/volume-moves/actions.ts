@@ -6,10 +6,9 @@ import { boolean, conform, object, refuse, show, string } from "../../../shared/
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { hasOtherData } from "../../volumes/copies.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { beginMove } from "./begin.ts";
+import { ensureMove } from "./begin.ts";
 import { MOVES } from "./moves-loop.ts";
 import { reportMove } from "./report.ts";
 import { canGiveUp, givenUp } from "./steps.ts";
@@ -24,14 +23,8 @@ const move: AnsweringAction<MoveReport> = (document) => {
   if (Node === "" && !AnyNode) refuse("Node", "expected the name or the id of a node");
   return (tx, _now, context) => {
     const target = Node === "" ? undefined : lookUpNode(tx, Node);
-    // The same request again, as after a lost connection, follows the move that it began.
-    const begun = tx
-      .by("volumeMove", "volume", Name)
-      .find(
-        (one) => isUnderWay(one) && one.targetId === target?.id && !one.volumes.some(hasOtherData),
-      );
     const request = { name: Name, target, cause: "command", isDryRun: DryRun } as const;
-    const { id } = begun === undefined || DryRun ? beginMove(tx, request, context) : begun;
+    const { id } = ensureMove(tx, request, context);
     return { answer: reportMove(VolumeView.of(tx), lookUpMove(tx, id)) };
   };
 };

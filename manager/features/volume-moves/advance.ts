@@ -22,7 +22,7 @@ import { AFTERMATH } from "./aftermath.ts";
 import { automaticRestoreObstacle } from "./automatic-restore.ts";
 import { roomObstacle, volumeObstacle } from "./begin.ts";
 import type { MoveFacts } from "./facts.ts";
-import { tasksOf } from "./group.ts";
+import { firstTaskOf, tasksOf } from "./group.ts";
 import { become, givenUp, STALL_MS, type Verdict, write } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { waitText } from "./wait-text.ts";
@@ -80,11 +80,22 @@ function probing(facts: MoveFacts): Verdict {
   const outdated = namesOf(move).find((name) => hasOutdatedCopy(view, name, targetId));
   if (outdated !== undefined)
     return waitAtMost(facts, { kind: "outdated-copy", node: targetHostname, volume: outdated });
+  const [first] = move.volumes.flatMap(
+    (volume) => (!hasOtherData(volume) && firstTaskOf(view, volume.name)) || [],
+  );
+  if (first !== undefined) {
+    const detail = first.status.err ?? first.status.state;
+    return waitAtMost(facts, { kind: "task-start", slot: slotName(first), detail });
+  }
   if (!facts.isDone || probes.includes(undefined)) return waitAtMost(facts, facts.waitsFor);
   const volumes = move.volumes.map((volume, at): MovedVolume => {
     if (volume.copy !== undefined) return volume;
     const measured = facts.done(at, volume.snapshot ? "target" : "source");
-    return { ...volume, bytes: measured?.bytes ?? volume.snapshot?.bytes ?? 0 };
+    const bytes = measured?.bytes ?? volume.snapshot?.bytes ?? 0;
+    if (hasOtherData(volume)) return { ...volume, bytes };
+    // A volume that its first task has made meanwhile had no identity when the move began.
+    const identity = volume.identity || (view.homeOf(volume.name)?.identity ?? "");
+    return { ...volume, bytes, identity };
   });
   const bytes = volumes.reduce((sum, volume) => sum + (volume.copy ? 0 : volume.bytes), 0);
   const free = Math.min(...probes.map((one) => one?.freeBytes ?? Number.POSITIVE_INFINITY));

@@ -38,6 +38,7 @@ import { answeringText, GIVEN_UP_NODES } from "../../volumes/sole-writers.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import {
+  firstTaskOf,
   folderObstacle,
   groupOf,
   sharersOf,
@@ -92,6 +93,20 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
   }
   tx.create("volumeMove", move);
   return move;
+}
+
+/** Like `beginMove`, but follows a move that does the same already, as after a lost connection. */
+export function ensureMove(tx: WriteTx, request: MoveRequest, context: MoveContext): VolumeMove {
+  const { name, target, given, isDryRun } = request;
+  const doesTheSame = ({ targetId, volumes }: VolumeMove): boolean => {
+    if (given === undefined) return targetId === target?.id && !volumes.some(hasOtherData);
+    const isRestored = (asked: string, id: string | undefined): boolean =>
+      id !== undefined && volumes.some((one) => one.name === asked && one.snapshot?.id === id);
+    const isOnTarget = target === undefined || target.id === targetId;
+    return isOnTarget && [...given].every(([one, { snapshot }]) => isRestored(one, snapshot?.id));
+  };
+  const begun = tx.by("volumeMove", "volume", name).find(isUnderWay);
+  return begun && !isDryRun && doesTheSame(begun) ? begun : beginMove(tx, request, context);
 }
 
 function checkName(view: VolumeView, { name, given }: MoveRequest): void {
@@ -251,7 +266,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     )
       return `${name} has copies that differ, and another stack uses it. Ask an admin`;
     if (dispute !== undefined) return dispute.text.replace(/\.$/, "");
-    if (!home.used) return `no task has run with ${name} yet`;
+    if (!home.used && !firstTaskOf(view, name)) return `no task has run with ${name} yet`;
     if (home.fault !== undefined) return faultText(name, home.fault, home.hostname);
     if (identity !== "" && home.identity !== identity) return `${name} was replaced`;
   }

@@ -57,6 +57,13 @@ export function tasksOf(view: VolumeView, names: readonly string[]): readonly Ta
   return [...new Set(names.flatMap((name) => view.usesOf(name).map(({ task }) => task)))];
 }
 
+/** Returns the task that is about to make a new volume. A move waits for its start. */
+export function firstTaskOf(view: VolumeView, name: string): Task | undefined {
+  const home = currentHome(view, name);
+  if (!binds(home) || home.used || home.former?.nodeId) return undefined;
+  return tasksOf(view, [name]).find(isLive);
+}
+
 /** Returns a task as the sharer's next one would be, for the questions that take a task. */
 export function standInFor(
   { service, slot }: Sharer,

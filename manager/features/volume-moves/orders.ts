@@ -21,7 +21,7 @@ import { volumeOwnerOn } from "../../volumes/owner.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { recordsCopiesOn } from "./aftermath.ts";
-import { sharersOf } from "./group.ts";
+import { firstTaskOf, sharersOf } from "./group.ts";
 import { versionsToRun } from "./target.ts";
 import { namesOf } from "./transfers.ts";
 
@@ -73,8 +73,9 @@ function probe(input: Input): Pair {
   const replaces = isReplacing(input);
   // The copy of an earlier move would look like somebody else's volume.
   const isClear = !hasOutdatedCopy(view, name, move.targetId);
+  const isAtSource = !hasOtherData(volume) && firstTaskOf(view, name) === undefined;
   return {
-    source: !hasOtherData(volume) && { ...transfer, action: "measure", identity },
+    source: isAtSource && { ...transfer, action: "measure", identity },
     target: isClear && { ...transfer, action: "probe", from: fillSourceOf(input), replaces },
   };
 }

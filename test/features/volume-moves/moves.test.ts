@@ -45,6 +45,20 @@ describe("a move", () => {
     expect(row?.Warning).toBeUndefined();
   });
 
+  test("waits for the task that is about to make the volume", async () => {
+    await start(on("node.id==a"));
+    cluster.machine("a").stopMs = 20_000;
+    await cluster.update("db", mounting(["fresh"], on("node.id!=c")));
+    await cluster.run(5);
+    const [target] = ["a", "b"].filter((id) => id !== cluster.homes()["fresh"]);
+    const { ID } = await cluster.move("fresh", target);
+    await cluster.run(5);
+    expect((await cluster.ask("show-volume-moves", ID)).Waits).toBe("db.1: ready");
+    await cluster.runTo("keeping");
+    expect(cluster.nodeOf("db")).toBe(target);
+    expect(cluster.moves()[0]?.volumes[0]?.identity).not.toBe("");
+  });
+
   test("goes on under a new leader and restarted agents in every step", async () => {
     await start();
     await cluster.move("data", "b");
@@ -239,6 +253,28 @@ describe("a move is refused", () => {
     await expect(cluster.move("data", "nope")).rejects.toThrow("node nope not found");
     await expect(cluster.move("data", "a")).rejects.toThrow("host-a has it already");
   });
+});
+
+test.each([
+  ["a move", () => cluster.move("data", "b")],
+  ["a restore in place", () => cluster.restore("data")],
+])(
+  "during %s, a constraint that excludes the source and the target is refused",
+  async (_name, begin) => {
+    await start();
+    await begin();
+    await expect(cluster.update("db", on("node.id==c"))).rejects.toThrow(
+      /could not start.*wait until/,
+    );
+  },
+);
+
+test("a restore follows one that is under way only with the same snapshot and node", async () => {
+  await start();
+  const begun = await cluster.restore("data");
+  expect((await cluster.restore("data", "a")).id).toBe(begun.id);
+  await expect(cluster.restore("data", "b")).rejects.toThrow("is on its way");
+  await expect(cluster.restore("data", "a", "5e6f7a8b")).rejects.toThrow("is on its way");
 });
 
 describe("a move is given up", () => {
