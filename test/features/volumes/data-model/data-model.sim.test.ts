@@ -52,6 +52,7 @@ test.each([
   "anywhere: use b 9 5, backup-cluster b 1 8, docker-run away 10 1, move away 9 8, rejoin home 7 3.5, docker-run away 5 4, rejoin b 9 8, restore-cluster c 4 8, drain home 4 2, docker-run away 6 8, docker-rm home 8 8, rejoin home 3 8",
   "anywhere: backup-cluster, backup, clients, restore b 1, restore-cluster, clients, crash",
   "restore-on-loss: cut-off, election, election, election, reconnect",
+  "restore-on-loss: off c 11 8, off home 6 8, on away 0 8, off home 5 4",
   "restore-on-loss: destroy home 0 25, off home 0 25, on",
   "restore-on-loss: rejoin home 0 8, rejoin home 6 8, rejoin home 0 8",
   "restore-on-loss: rejoin home 4 60, destroy b 8 25",
@@ -94,6 +95,7 @@ test.each([
   // A renamed service and its old self.
   "up-volume: rename-service",
   "up-path: shared, scale, label, rename-service",
+  "up-volume: client away 11, rename-service c 10",
   // A second writer.
   "up-plain: replicas",
   "docker-volume: replicas",
@@ -221,6 +223,17 @@ test.each([
   [
     "edit-service: drop-everywhere a 10, with-last-write away 2, second-replica a 9",
     "harmless harmless harmful",
+  ],
+  // The advised move begins before the first task has made its volume.
+  [
+    "edit-docker: read-only a 8, drop-everywhere a 11, other-source a 0, write away 9, roll-back home 4, rename-everywhere away 0, roll-back home 8, rename-everywhere c 1",
+    "harmless harmless harmless harmless harmful harmless harmful",
+  ],
+  // The way back to an old target, of which Skep has no record.
+  ["edit-service: with-last-write home 11, answer a 1, other-target c 5", "harmful"],
+  [
+    "edit-laptop: with-last-write home 4, rename-and-prune b 1, other-target b 9, answer home 10, other-target away 4",
+    "harmful harmful harmful",
   ],
   // `skep up` reads real files, which must take none of the cluster's time.
   [

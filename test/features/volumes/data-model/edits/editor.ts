@@ -175,9 +175,20 @@ export class Editor extends Operator {
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
     // A yes answers for the data that the guard could know.
     const isAnswered = isGuarded && foreseeable.length === lacking.length;
-    if (lacking.length > 0 && !isAnswered) await this.#resolve(this.answer, before);
+    // Without a record, Skep can't tell at which of two targets the files of a mount were written.
+    const mayAskAgain = lacking.some(
+      (data) =>
+        this.#isStillMounted(data) && (this.#left.has(data.source) || this.#isUnwatched(data, old)),
+    );
+    if (lacking.length > 0 && !isAnswered) await this.#resolve(this.answer, before, mayAskAgain);
     whereabouts.accept();
     await checkAlarm(this, whereabouts);
+  }
+
+  #isStillMounted({ program, folder }: Possession): boolean {
+    return this.whereabouts.containers.some(
+      (one) => one.program === program && one.mounts.some((mount) => mount.folder === folder),
+    );
   }
 
   /**
@@ -223,11 +234,13 @@ export class Editor extends Operator {
     return outcome;
   }
 
-  async #resolve(answer: Editor["answer"], before: File): Promise<void> {
+  async #resolve(answer: Editor["answer"], before: File, mayAsk = false): Promise<void> {
     const { lacking, containers } = this.whereabouts;
     const mounted = containers.flatMap(({ mounts }) => mounts.map(({ folder }) => folder));
     if (answer === "undo") {
-      const { exitCode, text } = await this.#deploy(before);
+      const first = await this.#deploy(before);
+      const needsYes = mayAsk && first.exitCode !== 0 && first.text.includes(GUARDED);
+      const { exitCode, text } = needsYes ? await this.#goAhead(before, {}, first) : first;
       if (exitCode !== 0) this.cluster.ledger.violate("refusals", "the way back is refused", text);
       this.previous = undefined;
       await this.#rest();
