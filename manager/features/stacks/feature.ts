@@ -1,7 +1,6 @@
 /** Deploys a whole stack in one Raft entry, and keeps the versions that it can go back to. */
 
 import type { ManagerFeature } from "../../api/feature.ts";
-import { noteStackSent } from "../../scheduler/sent-stacks.ts";
 import { noteChanges } from "./changes.ts";
 import { deployStack } from "./deploy.ts";
 import { notePrune } from "./docker-deploys.ts";
@@ -11,6 +10,7 @@ import { FIXED_NETWORK } from "./network-changes.ts";
 import { announceRemoval, beginCommand, OVERTAKEN } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
+import { noteStackSent } from "./sent.ts";
 import { changeVariables, forgetVariables } from "./variables/change.ts";
 import { STACK_VARIABLES } from "./variables/docker-deploys.ts";
 import { EARLIER_VARIABLE, earlierValueWarnings } from "./variables/earlier-values.ts";
