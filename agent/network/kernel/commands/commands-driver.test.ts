@@ -35,6 +35,14 @@ test("nft reads the script from its input, and its refusal is the error", async 
   await expect(commands.nft(cmd`bad`, signal)).rejects.toThrow("nft -f -: bad");
 });
 
+test("judges a batch by all of its errors, however many are harmless", async () => {
+  const harmless = 'yes "RTNETLINK answers: File exists" | head -n 500 >&2';
+  const batch = (script: string): Promise<void> =>
+    new NetCommands(["sh", "-c", `${script}; exit 1`]).ip([cmd`link add`], signal);
+  await expect(batch(harmless)).resolves.toBeUndefined();
+  await expect(batch(`${harmless}; echo No buffer space >&2`)).rejects.toThrow("ip: No buffer");
+});
+
 test("tells the pid of iptables", async () => {
   const pids: number[] = [];
   const commands = new NetCommands(["sh", "-c", "echo $$"], { onStart: (pid) => pids.push(pid) });

@@ -86,11 +86,11 @@ export class NetCommands {
   ): Promise<void> {
     if (lines.length === 0) return;
     const input = cmd`${joined(lines, "\n")}\n`;
-    const { stderr } = await this.run(command, [...flags, "-force", "-batch", "-"], signal, input);
+    const { stderr } = await this.#run(command, [...flags, "-force", "-batch", "-"], signal, input);
     const serious = stderr
       .split("\n")
       .filter((line) => line !== "" && !/^Command failed /.test(line) && !HARMLESS.test(line));
-    if (serious.length > 0) throw failed(command, serious.join("; "));
+    if (serious.length > 0) throw failed(command, serious.join("; ").slice(0, MAX_ERROR_LENGTH));
   }
 
   /** Reads what a command prints with `-json`. */
@@ -144,6 +144,16 @@ export class NetCommands {
     signal: AbortSignal,
     input: Input = "",
   ): Promise<CommandOutcome> {
+    const outcome = await this.#run(command, args, signal, input);
+    return { ...outcome, stderr: outcome.stderr.slice(0, MAX_ERROR_LENGTH) };
+  }
+
+  async #run(
+    command: string,
+    args: readonly string[],
+    signal: AbortSignal,
+    input: Input,
+  ): Promise<CommandOutcome> {
     signal.throwIfAborted();
     const { nft = "nft", boundMs: limitMs = BOUND_MS } = this.#options;
     const onStart = /^ip6?tables/.test(command) ? this.#options.onStart : undefined;
@@ -152,9 +162,8 @@ export class NetCommands {
     const outcome = await SHELLS.run(words, { input, variables, limitMs, onStart }).catch(
       (error: unknown) => Promise.reject(failed(command, messageOf(error))),
     );
-    const stderr = outcome.stderr.slice(0, MAX_ERROR_LENGTH);
-    if (outcome.code === CANNOT_START) throw failed(command, stderr.trim());
-    return { ...outcome, stderr };
+    if (outcome.code === CANNOT_START) throw failed(command, outcome.stderr.trim());
+    return outcome;
   }
 }
 
