@@ -21,7 +21,7 @@ export interface LinkView {
   readonly mtu?: number;
   readonly flags?: readonly string[];
   readonly linkinfo?: {
-    readonly info_slave_data?: { readonly hairpin?: boolean };
+    readonly info_slave_data?: { readonly hairpin?: boolean; readonly learning?: boolean };
     readonly info_data?: {
       readonly id?: number;
       readonly port?: number;
@@ -59,7 +59,7 @@ export interface NeighbourView {
 
 /**
  * A device is "other" if it has other settings than planned and must be created again. It is
- * "astray" if it can be repaired: it is down, outside its bridge, or lacks an address.
+ * "astray" if it can be repaired: it is down, outside its bridge, or lacks an address or a setting.
  */
 export type DeviceState = "absent" | "other" | "astray" | "right";
 
@@ -75,7 +75,9 @@ export function vxlanState(plan: OverlayPlan, links: readonly LinkView[]): Devic
   // An encrypted overlay's device must not send in the clear.
   if ((link.link_netnsid !== undefined) !== plan.encrypted) return "other";
   const up = link.flags?.includes("UP") === true;
-  return link.master === plan.bridge && up ? "right" : "astray";
+  // A later command than the one that adds the port turns off its learning and flooding.
+  const learns = link.linkinfo?.info_slave_data?.learning === true;
+  return link.master === plan.bridge && up && !learns ? "right" : "astray";
 }
 
 export function bridgeState(

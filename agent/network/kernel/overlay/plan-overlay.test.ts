@@ -324,6 +324,14 @@ describe("the commands for an overlay whose state is unknown", () => {
     expect(lines.slice(-3)).toEqual([...whole.ip, stale]);
   });
 
+  test("finish a VXLAN device that an interrupted pass has left learning", () => {
+    const learning = { ...vxlan, linkinfo: { info_data, info_slave_data: { learning: true } } };
+    expect(vxlanState(wanted, [learning])).toBe("astray");
+    const planned = commands([bridge, learning]);
+    expect(planned.removals).toEqual([]);
+    expect(planned.bridge).toEqual([expect.stringContaining("learning off")]);
+  });
+
   test("give a replaced VXLAN device all entries, whatever the old one had", () => {
     const planned = commands([bridge, { ...vxlan, mtu: 1400 }]);
     expect(planned.removals).toEqual(["link del skxfront"]);
