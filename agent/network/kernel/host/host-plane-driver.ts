@@ -69,6 +69,8 @@ export class HostPlane {
   readonly #entries = new Map<string, SeenOverlayEntries>();
   /** Ports that `addPort` handled since the last full check. */
   readonly #hairpin = new Set<CommandText>();
+  /** The ids of the overlays that the last `apply` could not write. */
+  #failing = new Set<string>();
   #settings = new Set<string>();
 
   constructor({ commands, networkHost, tunnels, portsOf, logger, edgeUser }: HostPlaneOptions) {
@@ -93,7 +95,10 @@ export class HostPlane {
     this.#wanted = overlays;
     // The guard comes before the devices, so that strangers' frames never get in.
     await this.#guard.apply(overlays, topology, signal);
-    const failed = await this.#applyOverlays(overlays, signal);
+    // An overlay that keeps failing would make each pass read the kernel once for every other.
+    const batches = Map.groupBy(overlays, ({ id }) => this.#failing.has(id) && id);
+    const failed = await this.#applyBatches([...batches.values()], signal);
+    this.#failing = new Set(failed.map(({ id }) => id));
     await this.#applySettings(overlays, signal);
     await this.#wideRoute.apply(overlays, signal);
     // The path to the name server comes first, because the mesh's table drops every query that
@@ -249,25 +254,28 @@ export class HostPlane {
     return groupEntries(forwards, neighbours);
   }
 
-  /** Applies all overlays together. After a failure it takes them one by one, to find the cause. */
-  async #applyOverlays(
-    overlays: readonly OverlayPlan[],
+  /** After a batch has failed, this takes its overlays one by one, to find the cause. */
+  async #applyBatches(
+    batches: readonly (readonly OverlayPlan[])[],
     signal: AbortSignal,
   ): Promise<HostFailures["overlays"]> {
-    const changed = overlays.filter(({ id, entries }) => this.#entries.get(id) !== entries);
-    try {
-      await this.#write(changed, signal);
-      for (const { id, entries } of changed) this.#entries.set(id, entries);
-      return [];
-    } catch (error) {
-      if (signal.aborted) throw error;
-      for (const { id } of changed) this.#entries.delete(id);
-      if (changed.length === 1)
-        return changed.map((one) => ({ id: one.id, ...networkLeftOut(one, messageOf(error)) }));
-      const failed: HostFailures["overlays"][] = [];
-      for (const overlay of changed) failed.push(await this.#applyOverlays([overlay], signal));
-      return failed.flat();
+    const failed: HostFailures["overlays"][] = [];
+    for (const batch of batches) {
+      try {
+        await this.#write(batch, signal);
+        for (const { id, entries } of batch) this.#entries.set(id, entries);
+      } catch (error) {
+        if (signal.aborted) throw error;
+        for (const { id } of batch) this.#entries.delete(id);
+        const singles = batch.map((one) => [one]);
+        failed.push(
+          batch.length > 1
+            ? await this.#applyBatches(singles, signal)
+            : batch.map((one) => ({ id: one.id, ...networkLeftOut(one, messageOf(error)) })),
+        );
+      }
     }
+    return failed.flat();
   }
 
   async #write(overlays: readonly OverlayPlan[], signal: AbortSignal): Promise<void> {
