@@ -1,4 +1,4 @@
-/** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it, in path jobs. */
+/** The real `Disk`. It looks at a volume's folder as a whole, flushes it and moves it, in other processes. */
 
 import { existsSync, readdirSync } from "node:fs";
 import { access, constants, lstat, mkdir, rename, rm, rmdir, stat, statfs } from "node:fs/promises";
