@@ -86,6 +86,16 @@ describe("the questions from inside containers", () => {
     expect(new FirewallChanges().has(line)).toBe(isHint);
   });
 
+  test.each([
+    ["iptables", true],
+    ["ip6tables-resto", false],
+  ])("follow a change of Skep's own chain by %s: %s", (name, isHint) => {
+    const firewall = new FirewallChanges();
+    const end = `# new generation 9 by process 70 (${name})`;
+    const lines = ["add rule ip filter SKEP-FORWARD counter drop # handle 4", end, end];
+    expect(lines.map((line) => firewall.has(line))).toEqual([false, isHint, false]);
+  });
+
   test("don't follow the deletion of the engine's own rule, but of any other in its chain", () => {
     const firewall = new FirewallChanges();
     const add = (handle) =>

@@ -75,19 +75,31 @@ export function touchedBy(line: string): "rules" | "other" | undefined {
 const RULE_OR_CHAIN = /^\w+ (?:rule|chain|table) /;
 /** Blocklists change all the time, but only a private address is likely to be a task's. */
 const PRIVATE_ELEMENT = /^\w+ element .* (?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
-/** Engines change these chains with every container or network. A check restores Skep's own. */
+/** Engines change these chains with every container or network. */
 const OF_ENGINE =
-  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING .*iifname != |nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK|SKEP-))/;
+  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING .*iifname != |nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK))/;
 
+const OUR_CHAIN = /^\w+ \w+ \w+ \w+ SKEP-/;
 const RAW_RULE = /^(\w+) rule (\w+) raw PREROUTING .*\bhandle (\d+)/;
 
 /** Reads the lines of `nft --handle monitor`. The deletion of a rule has only its handle. */
 export class FirewallChanges {
   /** The engine's rules in the chain that it shares with others, by family and handle. */
   readonly #rawRules = new Set<string>();
+  #hasTouchedOurChains = false;
 
   /** True for a change that may make a firewall drop the tasks' packets, or end that. */
   has(line: string): boolean {
+    if (line.startsWith("# new generation ")) {
+      const wasTouched = this.#hasTouchedOurChains;
+      this.#hasTouchedOurChains = false;
+      // Skep writes its chains with iptables-restore, whose pid it can't always match.
+      return wasTouched && !/\(ip6?tables-rest/.test(line);
+    }
+    if (OUR_CHAIN.test(line)) {
+      this.#hasTouchedOurChains = true;
+      return false;
+    }
     // A new table counts its handles from the start.
     if (/^\w+ table \w+ raw\b/.test(line)) this.#rawRules.clear();
     const [, verb, ...rule] = RAW_RULE.exec(line) ?? [];
