@@ -25,6 +25,8 @@ const IDLE_MS = 5_000;
 /** By the exit code that a shell gives a program which the signal has ended. */
 const SIGNALS = new Map(Object.entries(constants.signals).map(([name, at]) => [128 + at, name]));
 
+const STARTED = "+";
+
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 export class Shells {
@@ -80,16 +82,16 @@ export class Shells {
 
 /**
  * The shell prints a line with the program's pid if that is wanted, its output, and then in one
- * write its exit code and its errors. The input may be a key, and bash would put a here-document
- * into /tmp.
+ * write its exit code and its errors. Those begin with STARTED, unless the shell could not fork.
+ * The input may be a key, and bash would put a here-document into /tmp.
  */
 function scriptOf(words: readonly string[], options: ShellRun, mark: string): string {
   const { input, variables = {}, onStart } = options;
   const settings = Object.entries(variables).map(([name, value]) => `${name}=${quoted(value)}`);
-  const firstLine = onStart ? `read -r pid _ </proc/self/stat; echo "$pid";` : "echo;";
+  const tellPid = onStart ? `read -r pid _ </proc/self/stat; echo "$pid";` : "";
   const feed = input === "" ? "" : `printf %s ${quoted(input)} |`;
-  const program = [feed, "{", firstLine, ...settings, "exec", ...words.map(quoted)].join(" ");
-  return `{ skep_errors=$(${program}; } 2>&1 >&3 3>&-); } 3>&1 </dev/null
+  const program = [...settings, "exec", ...words.map(quoted)].join(" ");
+  return `{ skep_errors=$(${feed} { printf ${STARTED} >&2; ${tellPid} ${program}; } 2>&1 >&3 3>&-); } 3>&1 </dev/null
 printf '${mark}%s %s${mark}' "$?" "$skep_errors"
 `;
 }
@@ -120,9 +122,9 @@ async function runIn(
       shell.off("exit", onExit).stdout.off("data", onOutput);
     })) ?? [];
   if (end === undefined) return undefined;
-  if (output === "") throw new Error("the shell could not start a process");
-  const stdout = output.slice(output.indexOf("\n") + 1);
-  const [code, stderr] = [Number.parseInt(end, 10), end.slice(end.indexOf(" ") + 1)];
+  if (!end.includes(STARTED)) throw new Error("the shell could not start a process");
+  const stdout = onStart ? output.slice(output.indexOf("\n") + 1) : output;
+  const [code, stderr] = [Number.parseInt(end, 10), end.slice(end.indexOf(STARTED) + 1)];
   const signal = SIGNALS.get(code);
   return outcomeOf(signal ? null : code, `ended by ${signal}`, stdout, stderr);
 }
