@@ -102,10 +102,12 @@ async function tryAddress(context: CliContext, one: Address, isOnNode: boolean):
     everyMs: RETRY_PAUSE_MS,
     deadline: context.now() + RETRY_FOR_MS,
     ask: () => knock(endpoint, context.signal, isServer),
-    until: (answer) => answer === "accepted" || answer === "unreachable",
+    until: (answer) => answer !== "refused",
   });
   if (answer === "accepted") return { kind: "open" };
   context.signal.throwIfAborted();
+  if (answer === "unresolved")
+    return { kind: "closed", why: "this machine finds no address for the name" };
   return reachOf(one, behind && (await listenersOf(context, behind)));
 }
 
@@ -114,7 +116,7 @@ export function knock(
   { host, port }: { readonly host: string; readonly port: number },
   signal: AbortSignal,
   isServer: () => Promise<boolean>,
-): Promise<"accepted" | "refused" | "unreachable"> {
+): Promise<"accepted" | "refused" | "unreachable" | "unresolved"> {
   return new Promise((resolve, reject) => {
     // Browsers and curl resolve such a name themselves, and many systems' resolvers don't know it.
     const name = host.endsWith(".localhost") ? "localhost" : host;
@@ -130,9 +132,10 @@ export function knock(
     socket.once("timeout", () => end(socket.connecting ? "unreachable" : "accepted"));
     socket.once("data", () => end("accepted"));
     socket.once("end", () => end("refused"));
-    socket.on("error", ({ code = "" }: NodeJS.ErrnoException) =>
-      end(["ECONNREFUSED", "ECONNRESET"].includes(code) ? "refused" : "unreachable"),
-    );
+    socket.on("error", ({ code = "", syscall }: NodeJS.ErrnoException) => {
+      if (syscall === "getaddrinfo") end("unresolved");
+      else end(["ECONNREFUSED", "ECONNRESET"].includes(code) ? "refused" : "unreachable");
+    });
   });
 }
 

@@ -86,3 +86,9 @@ test("the line of a watched service names its address once that has answered", a
   expect(text()).toBe("started");
   await expect.poll(text).toBe(`serves http://127.0.0.1:${port}; watching that it stays up`);
 });
+
+test("a name without an address is not mistaken for a silent port", async () => {
+  // DNS has no label of this length, so no name server is asked.
+  const endpoint = { host: `${"a".repeat(64)}.test`, port: 443 };
+  expect(await knock(endpoint, new AbortController().signal, async () => true)).toBe("unresolved");
+});
