@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { HostedRegistry, REGISTRY, REGISTRY_HOST } from "../features/setup/hoster/registry.ts";
 import { nodesOf, SUDO, startServers, YES } from "../features/setup/operator.ts";
-import { imageRepositories, loadTutorialImages } from "../features/setup/tutorial-images.ts";
+import { clusterCommands, commandsOf, DATABASE, GUESTBOOK } from "../features/setup/tutorial.ts";
+import { imageRepositories, loadGuestbookImages } from "../features/setup/tutorial-images.ts";
 import { acmeArguments, type Internet, startInternet } from "../lib/hosts/internet.ts";
 import { ROUTER_ADDRESS } from "../lib/hosts/lan.ts";
 import type { Machine, Machines } from "../lib/hosts/machines.ts";
@@ -11,11 +12,8 @@ import { HOSTS_NEED } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { layeredImage } from "../lib/layered-image.ts";
 import { unavailable } from "../lib/machine.ts";
-import { blocksOf } from "../lib/manual.ts";
 import { eventually } from "../lib/wait.ts";
 
-const PAGE = "docs/start/tutorial.md";
-const SITE = "guestbook.example.com";
 const MTU = { private: 1450, tunnel: 1280 };
 const LINKS = process.env["SKEP_TEST_LINKS"]?.split(",") ?? Object.keys(MTU);
 const BOUND_MS = 40_000;
@@ -48,7 +46,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
         repositories: await imageRepositories(),
       });
       internet = await startInternet(servers);
-      await internet.names.point(SITE, ...servers.machines.map(({ station }) => station.address));
+      await internet.names.point(
+        GUESTBOOK,
+        ...servers.machines.map(({ station }) => station.address),
+      );
       await internet.names.point(REGISTRY_HOST, ROUTER_ADDRESS);
       servers.laptop.variables["CURL_CA_BUNDLE"] = internet.pebble.rootFile;
       registry = new HostedRegistry(servers);
@@ -85,7 +86,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
         await machine.engine("load", "--input", archive);
         await push(`${path}:1`, name);
       }
-      await loadTutorialImages(machine);
+      await loadGuestbookImages(machine);
       await push("public/postgres:17", "postgres:17", "pg");
       await machine.runOk("rm", "-r", "/tmp/login");
     }
@@ -122,20 +123,14 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
 
     test("the tutorial's site runs on the private network, and the machines keep their name server", async () => {
       const { laptop, machines } = servers;
-      await type(blocksOf(PAGE, "Set up the cluster").join(""));
+      await type(clusterCommands());
       expect(await nodesOf(laptop)).toEqual(
         machines.map(({ name, station }) => `${name[0]} ready manager ${station.hosterAddress}`),
       );
       await skep(...acmeArguments(internet.pebble));
-      await type(blocksOf(PAGE, "Say where backups go").join(""));
-      const [makeFolder, ...files] = blocksOf(PAGE, "Write the application");
-      await type(makeFolder);
-      for (const [at, name] of ["index.php", "Dockerfile", "compose.yaml"].entries())
-        laptop.write(
-          `/root/guestbook/${name}`,
-          files[at].replace("postgres:17", `${REGISTRY}/public/$&`),
-        );
-      expect(await type(blocksOf(PAGE, "Deploy it").join(""), "guestbook")).toContain(
+      await type(commandsOf(DATABASE, "Prepare").join(""));
+      await type(`sed -i 's|postgres:17|${REGISTRY}/public/&|' compose.yaml`, "guestbook");
+      expect(await type(commandsOf(DATABASE, "Deploy it").join(""), "guestbook")).toContain(
         "- Hello from my laptop",
       );
       for (const machine of machines)
@@ -195,7 +190,9 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
         await eventually("the machine is back", BOUND_MS, () => lost.runOk("skep", "status"));
       }
       const curl = ["-sS", "--fail", "--retry", "30", "--retry-all-errors", "--retry-delay", "1"];
-      expect(await servers.laptop.runOk("curl", ...curl, `https://${SITE}`)).toContain("Hello");
+      expect(await servers.laptop.runOk("curl", ...curl, `https://${GUESTBOOK}`)).toContain(
+        "Hello",
+      );
     });
   },
 );

@@ -53,6 +53,8 @@ const NEEDED = [
   "package/docs/reference/openapi.json",
   "package/proto/raft.proto",
   "package/deploy/systemd/skepd.service",
+  "package/deploy/examples/hello/compose.yaml",
+  "package/deploy/examples/guestbook/Dockerfile",
   "package/deploy/examples/web/server.js",
   "package/dist/agent/runtime/process/shim/main.js",
   "package/dist/licences.txt",

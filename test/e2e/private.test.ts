@@ -14,7 +14,8 @@ import {
   startChat,
 } from "../features/encryption/private/onlookers.ts";
 import { SUDO, startServers, YES } from "../features/setup/operator.ts";
-import { imageRepositories, loadTutorialImages } from "../features/setup/tutorial-images.ts";
+import { clusterCommands, commandsOf, DATABASE, GUESTBOOK } from "../features/setup/tutorial.ts";
+import { imageRepositories, loadGuestbookImages } from "../features/setup/tutorial-images.ts";
 import { acmeArguments, startInternet } from "../lib/hosts/internet.ts";
 import type { Machines } from "../lib/hosts/machines.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
@@ -23,8 +24,6 @@ import { unavailable } from "../lib/machine.ts";
 import { blocksOf } from "../lib/manual.ts";
 import { eventually } from "../lib/wait.ts";
 
-const TUTORIAL = "docs/start/tutorial.md";
-const SITE = "guestbook.example.com";
 const FOLDER = "/root/guestbook";
 const MARKER = `private${randomBytes(8).toString("hex")}`;
 /** Crosses the network in clear text, to show that the capture would have the marker. */
@@ -34,7 +33,7 @@ const LOGINS_PORT = 2378;
 const PAGE_PORT = 8443;
 const PUBLISHED = 8080;
 
-/** What a team adds to the tutorial's file. Its values come from `.env`. */
+/** What a team adds to the guestbook's file. Its values come from `.env`. */
 const additions = (port: string, labels = ""): string => `
 services:
   web:
@@ -56,7 +55,7 @@ services:
 
 const WAYS = {
   "with skep setup": ({ laptop }: Machines) =>
-    laptop.terminal(blocksOf(TUTORIAL, "Set up the cluster")[0], SUDO, YES).succeeds(),
+    laptop.terminal(`set -e\n${clusterCommands()}`, SUDO, YES).succeeds(),
 
   async "by hand"({ laptop, machines }: Machines) {
     const [first, ...others] = machines;
@@ -96,22 +95,19 @@ describe.skipIf(unavailable(...HOSTS_NEED, "tcpdump")).each(Object.keys(WAYS))(
       });
       const { laptop, machines } = servers;
       const { names, pebble } = await startInternet(servers);
-      await names.point(SITE, ...machines.map(({ station }) => station.address));
+      await names.point(GUESTBOOK, ...machines.map(({ station }) => station.address));
       laptop.variables["CURL_CA_BUNDLE"] = pebble.rootFile;
       [capture, chat] = [await captureBetween(servers), await startChat(servers)];
 
       await WAYS[way](servers);
-      await loadTutorialImages(machines[0]);
+      await loadGuestbookImages(machines[0]);
       await laptop.runOk("skep", ...acmeArguments(pebble));
       await laptop.runOk("skep", "notify", "add", chat.url, "--deploys");
       await laptop.runOk("skep", "audit", "--keep", "1d");
-      const [makeFolder, ...files] = blocksOf(TUTORIAL, "Write the application");
-      const marked = [...blocksOf(TUTORIAL, "Say where backups go"), makeFolder]
+      const marked = commandsOf(DATABASE, "Prepare")
         .join("")
         .replaceAll(/openssl rand -hex \d+/g, `echo ${MARKER}`);
       await laptop.terminal(`set -e\n${marked}`, YES).succeeds();
-      for (const [at, name] of ["index.php", "Dockerfile", "compose.yaml"].entries())
-        write(name, files[at]);
       setValues("first");
     }, 1_800_000);
     afterAll(() => servers?.stop());
@@ -135,7 +131,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "tcpdump")).each(Object.keys(WAYS))(
     }
 
     const visit = (address: string, ...flags: readonly string[]): Promise<string> => {
-      const to = ["--resolve", `${SITE}:443:${address}`, `https://${SITE}`];
+      const to = ["--resolve", `${GUESTBOOK}:443:${address}`, `https://${GUESTBOOK}`];
       return servers.laptop.runOk("curl", "-sS", "--max-time", "10", ...flags, ...to);
     };
     const onlyVisitorEnters = (): Promise<true> =>
@@ -155,7 +151,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "tcpdump")).each(Object.keys(WAYS))(
       for (const { station } of servers.machines)
         expect(await openPorts(servers, station.address)).not.toContain(5432);
       write("compose.override.yaml", additions("127.0.0.1:5432:5432"));
-      expect(await job("skep up")).toContain(`https://${SITE}`);
+      expect(await job("skep up")).toContain(`https://${GUESTBOOK}`);
     });
 
     test("a site gets a password, which a deploy without it does not remove", async () => {

@@ -160,7 +160,13 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   setup: {
     onHosts: '"retire"',
     scenarios: ["setup", "reboots"],
-    paths: [...PACKAGES, "docs/start/tutorial.md"],
+    paths: [
+      ...PACKAGES,
+      "docs/start/tutorial.md",
+      "docs/start/database.md",
+      "deploy/examples/hello/",
+      "deploy/examples/guestbook/",
+    ],
   },
   sites: {
     onHosts: "skep.http",

@@ -13,13 +13,25 @@ const SLIM: DebianRelease = { suite: "bookworm", packages: ["tzdata"], works: "a
 const REPOSITORY = "slim";
 const SOURCES = "./etc/apt/sources.list";
 
-/** With what the tutorial's Dockerfile installs. */
+const IMPORT_BUSYBOX = `
+cd "$(mktemp -d)"
+mkdir bin tmp
+for name in $(busybox --list); do [ "$name" = busybox ] || ln -s busybox "bin/$name"; done
+cp /bin/busybox bin
+tar -c bin tmp | docker -H unix:///run/docker.sock import - busybox:stable
+`;
+
+export async function loadHelloImage(machine: Machine): Promise<void> {
+  await machine.runOk("sh", "-ec", IMPORT_BUSYBOX);
+}
+
+/** With what the guestbook's Dockerfile installs. */
 export async function imageRepositories(): Promise<ReadonlyMap<string, string>> {
   return new Map([[REPOSITORY, await aptRepository(SLIM, ["php-cli", "php-pgsql"])]]);
 }
 
 /** @param machine runs the builds. The others get the images from it. */
-export async function loadTutorialImages(machine: Machine): Promise<void> {
+export async function loadGuestbookImages(machine: Machine): Promise<void> {
   // Docker 20.10 takes no stop signal in an import.
   const changes = CHANGES.filter((line) => !line.startsWith("STOPSIGNAL"));
   await Promise.all([loadSlim(machine), loadPostgresImage([machine], { programs: [], changes })]);
