@@ -1,25 +1,37 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { statfsSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { findCommand } from "../../../test/lib/machine.ts";
-import { tempFolder } from "../../../test/lib/temp-folder.ts";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { mountExt4 } from "../../../test/lib/hosts/disk.ts";
+import { Sandbox } from "../../../test/lib/hosts/sandbox.ts";
+import { needing } from "../../../test/lib/later.ts";
+import { findCommand, skipBecause } from "../../../test/lib/machine.ts";
 import { fingerprintOf } from "./fingerprint-driver.ts";
 
 const { signal } = new AbortController();
 const later = (folder: string) => fingerprintOf(folder, Date.now() + 5_000, signal);
-const EXT4 = 0xef53;
+const lacksPython = skipBecause(findCommand("python3") ? undefined : "python3 is not installed");
 
-function filled() {
-  const folder = tempFolder();
-  const sh = (script: string) => execFileSync("sh", ["-ec", script], { cwd: folder });
-  // The pause is longer than a tick of the kernel's clock.
-  sh("mkdir -p a/b; echo one >a/b/file; echo x >\"$(printf 'new\\nline\\377')\"; sleep 0.02");
-  return { folder, sh };
-}
+// The temporary folder may be in memory or on an overlay, which have no fingerprints.
+describe("a folder's fingerprint on ext4", needing("root"), () => {
+  let sandbox: Sandbox;
+  let disk: string;
 
-describe.runIf(statfsSync(tmpdir()).type === EXT4)("a folder's fingerprint", () => {
+  beforeAll(async () => {
+    sandbox = new Sandbox();
+    disk = await mountExt4(sandbox);
+  });
+  afterAll(() => sandbox?.remove());
+
+  function filled() {
+    const folder = mkdtempSync(join(disk, "t-"));
+    const sh = (script: string) => execFileSync("sh", ["-ec", script], { cwd: folder });
+    // The pause is longer than a tick of the kernel's clock.
+    sh("mkdir -p a/b; echo one >a/b/file; echo x >\"$(printf 'new\\nline\\377')\"; sleep 0.02");
+    return { folder, sh };
+  }
+
   test.each([
     "echo two 1<>a/b/file; touch -d @1 a/b/file",
     "mv a/b/file a/b/other",
@@ -43,7 +55,7 @@ describe.runIf(statfsSync(tmpdir()).type === EXT4)("a folder's fingerprint", () 
     expect(await later(`${folder}/gone`)).toBeUndefined();
   });
 
-  test.runIf(findCommand("python3"))("is in doubt while a file is mapped", async () => {
+  test.skipIf(lacksPython)("is in doubt while a file is mapped", async () => {
     const { folder } = filled();
     const script =
       "import mmap; f = open('a/b/file', 'r+b'); m = mmap.mmap(f.fileno(), 0); input('on')";

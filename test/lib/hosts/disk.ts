@@ -6,6 +6,7 @@ import { findCommand, installPackage } from "../machine.ts";
 import { eventually } from "../wait.ts";
 import { CACHE } from "./debian.ts";
 import { controlMount, IMAGE_SUFFIX, loopDevicesOf } from "./loop-mount.ts";
+import type { Sandbox } from "./sandbox.ts";
 import type { System } from "./system.ts";
 
 /** One disk for the data roots of skepd and the engine, or a disk for each. */
@@ -42,6 +43,15 @@ export function ensureBlankImage(): string {
   execFileSync(findCommand("mkfs.ext4") ?? "mkfs.ext4", [...options, partial, SIZE]);
   renameSync(partial, image);
   return image;
+}
+
+/** Returns a folder on ext4, whatever the machine's file system is. The sandbox's end unmounts it. */
+export async function mountExt4(sandbox: Sandbox): Promise<string> {
+  const mountPoint = join(sandbox.folder, "ext4");
+  const disk = new Disk(mountPoint);
+  await disk.prepare();
+  execFileSync("sh", ["-euc", MOUNT, "sh", disk.image, mountPoint]);
+  return mountPoint;
 }
 
 export class Disk {
