@@ -8,32 +8,31 @@ import { expectBundledRuntime, NO, SUDO, startServers, YES } from "../features/s
 import { watchProcessLists } from "../features/setup/process-lists.ts";
 import {
   alteredPackage,
-  containersOn,
   installationOn,
   installByHand,
   joinByHand,
   RELEASE,
   releasedPackage,
+  unpackSkep,
 } from "../features/setup/released-cluster.ts";
+import { Shop } from "../features/setup/shop.ts";
 import { Tenants } from "../features/setup/tenants.ts";
+import { lacksConda } from "../lib/hosts/conda.ts";
 import type { Laptop } from "../lib/hosts/laptop.ts";
 import { type Machine, type Machines, PASSWORD } from "../lib/hosts/machines.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseUnavailable } from "../lib/release.ts";
-import { loadSiteImage, SITE_IMAGE } from "../lib/site/image.ts";
-import type { Load } from "../lib/site/visitor/loads.ts";
-import { Visitor } from "../lib/site/visitor.ts";
+import { SITE_IMAGE } from "../lib/site/image.ts";
 import { eventually } from "../lib/wait.ts";
 
-const SITE = "shop.localhost";
 const WAIT_MS = 120_000;
 const CONFIG = '{ "hosts": ["unix:///run/skep/skep.sock"], "metrics-addr": "127.0.0.1:9444" }\n';
 /** The manager a leads, so b is the first to be upgraded. Only d's address can't be guessed. */
 const UPGRADE = "skep -H ssh://root@b upgrade root@a admin@d";
 
-const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE);
+const isMissing = unavailable(...HOSTS_NEED) || releaseUnavailable(RELEASE) || lacksConda("rclone");
 
 async function expectBackup(laptop: Laptop, file: string, version: string): Promise<void> {
   expect(statSync(laptop.file(file)).mode & 0o777).toBe(0o600);
@@ -46,8 +45,7 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
   let released: string;
   /** Has this build's version, but its skepd never starts. */
   let hanging: string;
-  let visitor: Visitor;
-  let loads: Load[];
+  let shop: Shop;
   let tenants: Tenants;
 
   beforeAll(async () => {
@@ -63,15 +61,15 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     released = await releasedPackage(folder);
     hanging = await alteredPackage(released, SKEP_VERSION, "setInterval(() => {}, 1000);");
     await Promise.all(machines.map((machine) => installByHand(machine, released)));
-    await loadSiteImage(machines);
     b.write(INSTALLED.config, CONFIG);
     await a.runOk("skep", "init", "--autolock", "--advertise-addr", a.station.address);
     for (const manager of [b, c]) await joinByHand(manager, a, "manager");
-    visitor = new Visitor(laptop.station);
-    tenants = new Tenants(servers);
+    shop = new Shop(servers);
+    tenants = new Tenants(servers, await unpackSkep(released));
   }, 1_500_000);
   afterAll(() => {
-    visitor?.stop();
+    shop?.stop();
+    tenants?.stop();
     servers?.stop();
   });
 
@@ -99,18 +97,8 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     expect(await installations()).toEqual(before);
   }
 
-  /** No container restarts, and no request or write fails, through an edge or a published port. */
-  async function underLoad(change: () => Promise<unknown>): Promise<void> {
-    const containers = () => Promise.all(servers.machines.map(containersOn));
-    const before = await containers();
-    expect(before.join("\n").match(/\/shop\./g)).toHaveLength(4);
-    expect(before.join("\n").match(/\/pg_(db|etcd)\./g)).toHaveLength(6);
-    const { answers, failures } = await tenants.writeDuring(() => visitor.during(loads, change));
-    console.log(`${answers} requests were answered, and ${failures.length} failed`);
-    expect(failures).toEqual([]);
-    expect(answers).toBeGreaterThan(loads.length);
-    expect(await containers()).toEqual(before);
-  }
+  const underLoad = (change: () => Promise<unknown>) =>
+    shop.serveDuring(() => tenants.useDuring(change));
 
   test("refuses a machine that is not a node of the cluster", async () => {
     await expectRefusal("--yes", "admin@d: it is in no cluster");
@@ -149,44 +137,12 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
   });
 
   test("the release serves a site through its edges and a published port", async () => {
-    const flags = [
-      "--label",
-      `skep.http=${SITE}:8080`,
-      "--publish",
-      "8080:8080",
-      "--replicas",
-      "4",
-    ];
-    const create = ["service", "create", "--detach", "--no-resolve-image", "--name"];
-    await a.runOk("docker", ...create, "shop", ...flags, SITE_IMAGE);
-    await a.runOk("docker", ...create, "stuck", "--constraint", "node.labels.no==1", SITE_IMAGE);
-    const ca = await a.runOk("skep", "http", "ca");
-    const visits = [
-      ...[a, b, c].map(({ station }) => ({
-        url: `https://${SITE}/?wait=100`,
-        via: station.address,
-        ca,
-      })),
-      ...[b, d].map(({ station }) => ({
-        url: `http://${SITE}:8080/?wait=100`,
-        via: station.address,
-      })),
-    ];
-    loads = visits.flatMap((visit): Load[] => [
-      { ...visit, kind: "kept", pauseMs: 50 },
-      { ...visit, kind: "new", pauseMs: 300 },
-    ]);
-    for (const visit of visits) {
-      await eventually(`${visit.via} answers ${visit.url} from each task`, WAIT_MS, async () => {
-        const answers = await Promise.all(Array.from({ length: 12 }, () => visitor.request(visit)));
-        expect(answers.map(({ status }) => status)).toEqual(Array(12).fill(200));
-        return new Set(answers.map(({ body }) => JSON.parse(body).task)).size === 4;
-      });
-    }
+    await shop.deploy();
+    const create = ["service", "create", "--detach", "--no-resolve-image", "--name", "stuck"];
+    await a.runOk("docker", ...create, "--constraint", "node.labels.no==1", SITE_IMAGE);
   });
 
-  test("the release runs a database with backups, and a team's stack", () =>
-    tenants.deploy(d, released));
+  test("the release runs a database with backups, and a team's stack", () => tenants.deploy(d));
 
   test("the release runs its PostgreSQL stack", () => tenants.deployReplicated());
 
@@ -269,8 +225,7 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     const { laptop } = servers;
     const host = "host=ssh://root@a/run/skep/skep.sock";
     await laptop.runOk("docker", "context", "create", "prod", "--docker", host);
-    // Skep can't know that all machines share the folder of the cluster's backups.
-    const retire = "skep --context prod node retire a --abandon-data";
+    const retire = "skep --context prod node retire a";
     const shown = await laptop.terminal(retire, YES).succeeds();
     expect(shown).toContain('The context "prod" will lead to root@');
     const names = await laptop.runOk(

@@ -36,7 +36,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "data-model": { args: ["--seeds", range], minutes: 20, onlyComputes: true },
     "teams-model": { args: seeded, minutes: 6, onlyComputes: true },
     swarm: { args: [], minutes: 30 },
-    setup: { args: [], minutes: 25 },
+    setup: { args: [], minutes: 35 },
     reboots: { args: ["--interrupt"], minutes: 15 },
     "encrypt-in-place": { args: [], minutes: 6 },
     monitoring: { args: [], minutes: 30 },

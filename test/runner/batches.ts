@@ -26,7 +26,7 @@ export type Lane = Iterable<Batch>;
 
 /** These install packages, so they need the machine's network. */
 const DOWNLOADS =
-  /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private|setup-upgrade)\.test\.ts$/;
+  /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private|setup-upgrade(-stacks)?)\.test\.ts$/;
 /** These try one program or a browser, and start no cluster. */
 const LIGHT = /^test\/(conformance|page)\//;
 

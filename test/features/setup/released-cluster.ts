@@ -37,6 +37,12 @@ export async function releasedPackage(folder: string): Promise<string> {
   return file;
 }
 
+/** Unpacks a package beside itself, and returns the path of its `skep`, for Node.js to run. */
+export async function unpackSkep(file: string): Promise<string> {
+  await here("dpkg-deb", "--extract", file, `${file}.files`);
+  return join(`${file}.files`, INSTALLED.root, "cli/bin/skep.js");
+}
+
 /** A release's build has lost the libraries that it bundles, so they come from this checkout. */
 function packerOf(built: string, folder: string): string {
   const outfile = join(folder, "pack.cjs");
@@ -95,6 +101,6 @@ export function installationOn(machine: Machine): Promise<string> {
 /** Changes when a container ends, starts, or starts again. */
 export function containersOn(machine: Machine): Promise<string> {
   const script =
-    "docker ps -q | sort | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
+    "docker ps -q | sort | xargs -r docker inspect -f '{{.Name}} {{.Id}} {{.State.StartedAt}}'";
   return machine.runOk("env", "DOCKER_HOST=unix:///run/docker.sock", "sh", "-ec", script);
 }

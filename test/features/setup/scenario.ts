@@ -5,6 +5,7 @@ export const program = longTests({
     "setup",
     "setup-troubles",
     "setup-upgrade",
+    "setup-upgrade-stacks",
     "setup-retire",
     "setup-replace",
     "setup-losses",
