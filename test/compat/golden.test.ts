@@ -18,6 +18,7 @@ import type { LogIndex, NodeId } from "../../shared/util/ids.ts";
 import { levelOfRelease, RELEASES } from "../lib/release.ts";
 import { releasedObjects } from "./every-field.ts";
 import { CHECKOUT } from "./level-5-objects.ts";
+import { SOURCE } from "./level-8-objects.ts";
 import { apply, contentOf, emptyStore, readRaft, unpack } from "./stored-files.ts";
 
 function expectCluster(tx: ReadTx, version: string): void {
@@ -203,6 +204,41 @@ function expectLevel7(tx: ReadTx, name: string): void {
   expect(records[0]).not.toHaveProperty("otherNames");
 }
 
+/** What `storeLevel8` has made. */
+function expectLevel8(tx: ReadTx, name: string): void {
+  const stack = `${name}-shop`;
+  const service = (short: string) => tx.by("service", "name", `${stack}_${short}`)[0];
+  expect(service("worker").spec.Labels).toMatchObject({
+    "skep.scale.queue": "bullmq:mail",
+    "skep.scale.queue.prefix": "shop",
+  });
+  expect(service("report").spec.Labels).toMatchObject({ "skep.cron.timeout": "10m" });
+  expect(service("db").privatePorts).toEqual([expect.stringMatching(/^\d+:5432\/tcp$/)]);
+  expect(service("app")).toMatchObject({ fileReplicas: 2, spec: { SharesHome: true } });
+  expect(tx.by("stackCommand", "stack", stack)).toContainEqual(
+    expect.objectContaining({ source: SOURCE }),
+  );
+  expect(tx.get("serviceMemory", service("app").id)?.sizes[0].bytes).toBeGreaterThan(0);
+  for (const { id } of tx.all("node"))
+    expect(tx.get("nodeMemory", id)?.totalBytes).toBeGreaterThan(0);
+
+  const [{ claims }] = tx.all("cluster");
+  const ofAdmin = (claim: { service: string }): boolean => claim.service === `${stack}_admin`;
+  expect(claims.routes.filter(ofAdmin)).toMatchObject([
+    { place: `${stack}.example.test`, rules: ["skep.http.auth"] },
+  ]);
+  expect(claims.ports.filter(ofAdmin)).toMatchObject([{ addresses: ["127.0.0.1"], stack }]);
+
+  const rotated = [...tx.all("secret")].filter(({ isRotated }) => isRotated);
+  expect(rotated.map(({ spec }) => spec.Name)).toContain(`${name}-rotated`);
+  const openHosts = ["mail.example.test"];
+  expect(tx.get("previewSettings", `${name}-env`)).toMatchObject({ openHosts });
+  expect(tx.get("ownedStack", `${name}-env-pr-2`)?.preview).toMatchObject({
+    isConfined: true,
+    openHosts,
+  });
+}
+
 describe.each(RELEASES)("the files of version %s", (version) => {
   const level = levelOfRelease(version);
   let folder: string;
@@ -218,6 +254,7 @@ describe.each(RELEASES)("the files of version %s", (version) => {
     if (level >= 5) expectLevel5(tx, name);
     if (level >= 6) expectLevel6(tx, name);
     if (level >= 7) expectLevel7(tx, name);
+    if (level >= 8) expectLevel8(tx, name);
   }
 
   function expectAll(tx: ReadTx): void {

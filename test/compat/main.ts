@@ -17,6 +17,7 @@ import { storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 import { storeLevel5 } from "./level-5-objects.ts";
 import { storeLevel6 } from "./level-6-objects.ts";
 import { storeLevel7 } from "./level-7-objects.ts";
+import { storeLevel8 } from "./level-8-objects.ts";
 
 const WAIT_MS = 30_000;
 
@@ -107,6 +108,7 @@ try {
   if (level >= 5) await storeLevel5(manager, "early");
   if (level >= 6) await storeLevel6(manager, skep, "early");
   if (level >= 7) await storeLevel7(manager, "early");
+  if (level >= 8) await storeLevel8(manager, skep, cluster.folder, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
@@ -118,6 +120,7 @@ try {
   if (level >= 5) await storeLevel5(manager, "late");
   if (level >= 6) await storeLevel6(manager, skep, "late");
   if (level >= 7) await storeLevel7(manager, "late");
+  if (level >= 8) await storeLevel8(manager, skep, cluster.folder, "late");
   await skepOf(manager, "backup", "create", join(state, "backup"));
   await manager.stop();
   copyFileSync(join(await buildRelease(version), "proto/types.proto"), join(state, "types.proto"));
