@@ -6,6 +6,7 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { MovedVolume, MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
+import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import {
   type FillSource,
   type TransferOrder,
@@ -14,10 +15,11 @@ import {
 } from "../../../shared/features/volume-moves/transfer-topic.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { hasNamesake, hasOtherData, transferIdOf } from "../../volumes/copies.ts";
+import { copiesOf, hasNamesake, hasOtherData, transferIdOf } from "../../volumes/copies.ts";
 import { binds, isAt } from "../../volumes/home.ts";
 import { hasOutdatedCopy } from "../../volumes/moving.ts";
 import { volumeOwnerOn } from "../../volumes/owner.ts";
+import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { recordsCopiesOn } from "./aftermath.ts";
@@ -58,12 +60,28 @@ function isReplacing({ tx, view, move, volume }: Input): boolean {
   const { sourceId, targetId } = move;
   if (sourceId === targetId || volume.copy !== undefined) return true;
   if (move.volumes.some(hasOtherData)) return recordsCopiesOn(tx, targetId);
+  if (isLeftByFailover(tx, view, volume.name, targetId)) return true;
   const isOnTarget = (name: string): boolean => {
     const home = view.homeOf(name);
     return binds(home) && isAt(home, targetId, view.nodeOf);
   };
   return (
     hasNamesake(view, volume.name, targetId) && view.namesBeside([volume.name]).some(isOnTarget)
+  );
+}
+
+/**
+ * True if the node has a copy that Skep has made for services that fail over without their data.
+ * They leave one on each node where they have run, so it must not keep their volume from returning.
+ */
+function isLeftByFailover(tx: ReadTx, view: VolumeView, name: string, nodeId: NodeId): boolean {
+  const users = view.usersOf(name);
+  return (
+    users.length > 0 &&
+    users.every(({ service, volume }) => !waitsFor(service.spec, volume, clusterWaits(tx))) &&
+    copiesOf(view, name).some(
+      (copy) => copy.role === "other" && isMarked(copy.identity) && isAt(copy, nodeId, view.nodeOf),
+    )
   );
 }
 

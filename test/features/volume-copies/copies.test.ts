@@ -107,6 +107,19 @@ describe("an old copy", () => {
   });
 });
 
+test("a volume that has failed over moves back, and what it had left there is set aside", async () => {
+  await start("anywhere");
+  await ok("skep node update --availability drain host-b");
+  await operator.sleep(30);
+  await ok("skep node update --availability active host-b");
+  expect([writers(), volumesOn("b")]).toEqual([expect.stringMatching(/^[ac]$/), "data"]);
+  await ok("skep volume ls");
+  await ok("skep volume move data host-b");
+  expect([writers(), volumesOn("b")]).toEqual(["b", "data data.old"]);
+  await pass(8);
+  expect(volumesOn("b")).toBe("data data.old");
+});
+
 test("`use` goes back and forth, and no timer takes what it has set aside", async () => {
   await start();
   await ok("skep volume move data host-c");
