@@ -280,6 +280,10 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     tests: [...e2e("releases"), ...sim("mixed-levels")],
   },
   seeds: { scenarios: ["properties", "sim", "sim-tests"], tests: sim("bugs", "restarts", "sim") },
+  "shop-life": {
+    paths: ["failover", "machines", "secrets"].map((page) => `docs/guides/${page}.md`),
+    tests: e2e("shop-life"),
+  },
   soaks: { scenarios: ["soak", "raft-soak"] },
   start: {
     paths: ["cli/local/", "README.md", "docs/start/cluster.md", "docs/start/production.md"],

@@ -19,7 +19,7 @@ export const REDIS: DebianImage = {
   changes: [PATH, 'CMD ["redis-server", "--protected-mode", "no", "--save", ""]'],
 };
 
-const PHP: DebianImage = {
+export const PHP: DebianImage = {
   programs: [
     "/usr/bin/php8.2",
     "/usr/sbin/php-fpm8.2",
