@@ -204,7 +204,9 @@ export function closingText(
     "Add machines: `docker swarm join-token manager`, or `worker`",
     labels.length > 0 &&
       `This machine meets the old nodes' constraints. When other nodes do: \`${unlabel}\``,
-    spent.length > 0 && `Keep ${namesOf(spent)} off, or wipe them. Then: \`${remove}\``,
+    // The recovery may run on one of the old machines.
+    spent.length > 0 &&
+      `Keep ${namesOf(spent)} off, or wipe them, but never this machine. Then: \`${remove}\``,
     "See how the services are: `skep status`",
   ].filter((line) => typeof line === "string");
   const isWhole = waiting.length + nodes.awaited.length === 0;
