@@ -5,11 +5,6 @@ import { draw, formatFailure, parseSteps, play } from "./play.ts";
 /** The pattern shows that the seed still comes to that situation. */
 test.each([
   [
-    "an admin's log shipper leaves a team its tasks",
-    90,
-    /ops_shipper \(.*store_data:\/logs:ro\)\n[\s\S]*^joan\$ skep attach store_db +# on host-.$/m,
-  ],
-  [
     "an admin's stack gets no volume that a team has named first",
     17,
     /^root\$ skep up -p store_staging .*store_staging_data.* # exit 1/m,
@@ -22,14 +17,19 @@ test.each([
 
 test.each([
   [
+    "an admin's log shipper leaves a team its tasks",
+    "root ship 0 8, joan exec 0 8",
+    /ops_shipper \(.*store_data:\/logs:ro\)\n[\s\S]*^joan\$ skep attach store_db +# on host-.$/m,
+  ],
+  [
     "a lasting label plants no code in a sealed service",
     "root seal 5783 1.5, joan plant 377 3",
     /^joan\$ .*store_agent \(.*\/srv\/ops.*store_bin2:\/usr\/bin:.*skep.lasting=image.* # exit 1/m,
   ],
   [
     "a login's deploy does not bring back the spec from before an admin's update",
-    "root seal 469 8, root seal 8798 1.5, root site 3126 0.5, max edit 4564 3",
-    /^max\$ skep up -p store_eu .*\/srv\/ops.*other.example:80\/api, node.hostname==host-b\)$/m,
+    "root seal 469 8, root seal 34 1.5, root site 3126 0.5, max edit 4564 3",
+    /^max\$ skep up -p store_eu .*\/srv\/ops.*other.example:80\/api, node.hostname==host-a\)$/m,
   ],
   [
     "a login writes to the volume of a task that has just started",
