@@ -13,7 +13,8 @@ export const PROGRAMS = [...NAMED, "others"];
 /** Returns their process ids. */
 export function startBusy(count: number, run: Run): readonly number[] {
   return Array.from({ length: count }, () => {
-    const child = spawn("sh", ["-c", "while :; do :; done"], { stdio: "ignore" });
+    // The kernel may share the processors by session.
+    const child = spawn("sh", ["-c", "while :; do :; done"], { stdio: "ignore", detached: true });
     run.atEnd(() => child.kill("SIGKILL"));
     return child.pid;
   });
