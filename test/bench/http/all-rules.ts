@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Host } from "../../lib/hosts.ts";
+import { levelOfRelease, type Release } from "../../lib/release.ts";
 import type { Visitor } from "../../lib/site/visitor.ts";
 import { eventually } from "../../lib/wait.ts";
 import { type Proxy as Peer, type Site, SKEP } from "./proxies.ts";
@@ -25,10 +26,10 @@ function update(host: Host, routes: string, flags: readonly string[]): Promise<s
   return host.dockerOk(...command, `--label-add=skep.http=${routes}`, ...flags, "bench");
 }
 
-/** The last release has no value `off`, and ends a rule with its label. */
-export async function removeRules(host: Host, name: string, isRelease: boolean): Promise<void> {
-  const ending = (label: string) =>
-    isRelease ? `--label-rm=${label}` : `--label-add=${label}=off`;
+/** From 0.7.0 on, only the value `off` ends a rule. Earlier releases lack that value. */
+export async function removeRules(host: Host, name: string, release?: Release): Promise<void> {
+  const lacksOff = release !== undefined && levelOfRelease(release) < levelOfRelease("0.7.0");
+  const ending = (label: string) => (lacksOff ? `--label-rm=${label}` : `--label-add=${label}=off`);
   await update(host, `${name}:8080`, Object.keys(LABELS).map(ending));
   await host.skepOk("http", "trust", "--none");
 }

@@ -236,7 +236,7 @@ export const program = declare({
     await compare(bench);
     const all = await withAllRules(host, visitor, { host: SITE, server }, certificate);
     await compareWithRules({ ...bench, all });
-    await removeRules(host, SITE, release !== undefined);
+    await removeRules(host, SITE, release);
     if (routes > 1) {
       await addRoutes(bench, server);
       await compare(bench);
