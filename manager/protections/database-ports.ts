@@ -206,11 +206,10 @@ export function openDatabaseNotices({ tx, now }: Scene): readonly Notice[] {
       const about = { services: [serviceSubject(service)], nodes: [], ...ownedBy([owner]) };
       if (exception === "") {
         // `docker stack deploy` prints no warning for a service that it creates.
-        const isOfDocker = service.files === undefined && stackOf(spec) !== "";
         const text =
           `${spec.Name} publishes ${portText(port)}, only to private addresses and the cluster's nodes. ` +
           `For everybody, give the service the label ${labelBinding(spec, "0.0.0.0", [mappingOf(port)])}.`;
-        const isUntold = isOfDocker && now < service.meta.createdMs + HOUR_MS;
+        const isUntold = now < service.meta.createdMs + HOUR_MS && isOfDockerDeploy(tx, service);
         return isUntold ? { kind: "private-database", text, ...about } : [];
       }
       const clients = exception
@@ -224,6 +223,17 @@ export function openDatabaseNotices({ tx, now }: Scene): readonly Notice[] {
       return { kind: "open-database", text, ...about };
     }),
   );
+}
+
+/** Skep's own deploy stores a version with its new services. Others first appear in one that it has found. */
+function isOfDockerDeploy(tx: ReadTx, { spec, meta }: Service): boolean {
+  const stack = stackOf(spec);
+  const [first] = tx
+    .by("stackVersion", "stack", stack)
+    .filter((version) => version.meta.createdMs >= meta.createdMs)
+    .filter(({ services }) => services.some((one) => one.spec.Name === spec.Name))
+    .toSorted((a, b) => a.version - b.version);
+  return stack !== "" && first?.origin !== "deploy" && first?.origin !== "rollback";
 }
 
 /** Writes the whole label, because a new value replaces the entries that the service has. */

@@ -3,6 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { mappingOf } from "../../shared/domain/network/port-bindings.ts";
 import { isPrivatePort } from "../../shared/domain/network/private-ports.ts";
+import { HOUR_MS } from "../../shared/util/time-units.ts";
 import { app } from "../features/stacks/testing.ts";
 import { openDatabaseNotices } from "./database-ports.ts";
 import { clientsForTest, ROLLBACKS } from "./testing.ts";
@@ -200,8 +201,10 @@ describe("a database's port", () => {
         mappingOf,
       );
     };
-    const notices = () =>
-      clients.store.view((tx) => openDatabaseNotices({ tx }).map((one) => one.text));
+    const notices = (ageMs = 0) => {
+      const now = clients.service("shop_db").meta.createdMs + ageMs;
+      return clients.store.view((tx) => openDatabaseNotices({ tx, now }).map((one) => one.text));
+    };
     return { ...clients, privateOf, notices };
   }
 
@@ -227,8 +230,21 @@ describe("a database's port", () => {
         new RegExp(`of Redis, only to private addresses.*${way}`),
       );
       expect(await send(db("", port, "81:80"))).not.toContain("private addresses");
-      expect([clients.privateOf(), clients.notices()]).toEqual([[mapping], []]);
+      expect([clients.privateOf(), clients.notices(HOUR_MS)]).toEqual([[mapping], []]);
     }
+  });
+
+  test("has a notice only if docker stack deploy has created its service", async () => {
+    const cache = db("", "6379:6379");
+    const [ofSkep, ofDocker] = [await databases(), await databases()];
+    await ofSkep.docker(app("web"));
+    await ofSkep.up([app("web"), cache]);
+    expect([ofSkep.privateOf(), ofSkep.notices()]).toEqual([["6379:6379/tcp"], []]);
+    await ofDocker.up([app("web")]);
+    await ofDocker.docker(cache);
+    expect(ofDocker.notices()).toEqual([expect.stringContaining("only to private addresses")]);
+    await ofDocker.up([app("web"), app("api"), cache]);
+    expect(ofDocker.notices()).toHaveLength(1);
   });
 
   test.each([
@@ -302,7 +318,7 @@ describe("a database's port", () => {
     await imported(clients, db("", "6379:6379"));
     await clients.docker(db("", "6379:6379", "5432:5432"));
     expect(clients.privateOf()).toEqual(["5432:5432/tcp"]);
-    expect(clients.notices()).toEqual([
+    expect(clients.notices(HOUR_MS)).toEqual([
       expect.stringMatching(/^shop_db publishes 6379:6379.tcp, the port of Redis, to everybody/),
     ]);
   });
