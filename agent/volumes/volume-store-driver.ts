@@ -186,11 +186,12 @@ export class VolumeStore {
   async requireFreeName(name: string, signal: AbortSignal): Promise<void> {
     const found = await this.find(name, signal);
     if (found === undefined) return;
+    // An engine keeps a volume that a stopped container mounts, such as that of an ended task.
     const how = found.hostPath.endsWith("/_data")
-      ? `\`docker volume rm ${name}\``
-      : `\`rm -r ${found.hostPath}\``;
+      ? `it and its stopped containers there with \`docker ps -aq -f volume=${name} | xargs -r docker rm && docker volume rm ${name}\``
+      : `it there with \`rm -r ${found.hostPath}\``;
     throw refusal(
-      `it has another volume named ${name}, which Skep does not overwrite. If nobody needs that one, remove it there with ${how}`,
+      `it has another volume named ${name}, which Skep does not overwrite. If nobody needs that one, remove ${how}`,
     );
   }
 
