@@ -478,3 +478,8 @@ test("no file names a package registry's host or a path of one machine", () => {
   const wrong = texts.filter((file) => needles.some((needle) => read(file).includes(needle)));
   expect(wrong).toEqual([]);
 });
+
+test("no test skips by its own look for a program or for root, which CI would let pass", () => {
+  const look = /\b(?:runIf|skipIf)\(.*\b(?:findCommand\(|existsSync\("\/|isRoot\(|getuid\b)/;
+  expect(sources.filter((file) => look.test(read(file)))).toEqual([]);
+});

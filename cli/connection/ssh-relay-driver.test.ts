@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { endTunnelsAfterTest } from "../../test/lib/end-tunnels.ts";
+import { lacksProgram } from "../../test/lib/machine.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { tunnelOverSsh } from "./ssh-tunnel.ts";
@@ -40,7 +41,7 @@ async function tunnelTo(serve, host = "box"): Promise<string> {
 
 const echo = (socket) => socket.on("error", () => {}).pipe(socket);
 
-describe.skipIf(!existsSync("/usr/bin/perl"))("without forwarding", () => {
+describe.skipIf(lacksProgram("perl"))("without forwarding", () => {
   test("many connections carry their own bytes both ways, each to its own end", async () => {
     const path = await tunnelTo(echo);
     const sent = [0, 1, 8_000_000, ...Array(20).fill(100_000)].map((size) => randomBytes(size));

@@ -11,7 +11,7 @@ import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
 import { checkAnswer, checkRequest, OPERATION_NAMES, operationAt } from "../lib/api-contract.ts";
 import { TestCluster } from "../lib/cluster.ts";
-import { isRoot, skipBecause, unavailable } from "../lib/machine.ts";
+import { lacksRoot, unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 /** The routes that give no good answer here, by what they would need. Call a new route below. */
@@ -81,7 +81,7 @@ function shop(release, data = "first") {
   return { Spec: { Networks: [], Secrets: [file], Configs: [file], Services } };
 }
 
-const cannotRun = unavailable("docker") || skipBecause(isRoot() ? undefined : "volumes need root");
+const cannotRun = unavailable("docker") || lacksRoot();
 
 describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   const reached = new Set();

@@ -19,7 +19,7 @@ import { runCommand } from "../lib/cluster.ts";
 import { type Engine, startEngine } from "../lib/engine.ts";
 import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { LONG } from "../lib/later.ts";
-import { isRoot, unavailable } from "../lib/machine.ts";
+import { lacksRoot, unavailable } from "../lib/machine.ts";
 import { blocksOf } from "../lib/manual.ts";
 import { pretendNode } from "../lib/pretended-node.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
@@ -191,7 +191,7 @@ describe("the quickstart", { timeout: 5 * (UP_MS + DOWN_MS) }, () => {
     expect(one.text).not.toContain("(node:");
   });
 
-  test.runIf(isRoot())("names the error of a task that fails", async () => {
+  test.skipIf(lacksRoot())("names the error of a task that fails", async () => {
     // Only root may run this copy, and tasks have other users.
     const node = join(home, "node");
     copyFileSync(process.execPath, node);

@@ -9,6 +9,8 @@ export const LATER_TAGS = {
   root: "needs root",
   openssl: "needs openssl",
   flock: "needs flock",
+  busybox: "needs busybox",
+  "ssh-keygen": "needs ssh-keygen",
 } as const;
 
 type LaterTag = keyof typeof LATER_TAGS;

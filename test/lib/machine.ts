@@ -96,6 +96,15 @@ export function unavailable(...names: readonly ToolName[]): boolean {
   return skipBecause(missing(...names));
 }
 
+/** Like `unavailable`, for a program that the tests need not install. */
+export function lacksProgram(command: string): boolean {
+  return skipBecause(findCommand(command) ? undefined : `${command} is not installed`);
+}
+
+export function lacksRoot(): boolean {
+  return skipBecause(isRoot() ? undefined : "needs root");
+}
+
 /** Returns false without a reason. Prints a reason, or throws it under CI=true. */
 export function skipBecause(reason: string | undefined): boolean {
   if (reason === undefined) return false;

@@ -18,13 +18,14 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bootId, startTicks } from "../../agent/runtime/process/task-folder-driver.ts";
 import { type CommandResult, runCommand, TestCluster } from "../lib/cluster.ts";
+import { lacksRoot } from "../lib/machine.ts";
 
 const SKEP = fileURLToPath(new URL("../../cli/bin/skep.js", import.meta.url));
 const STRANGER = 65_534;
 /** curl's exit status. */
 const CANNOT_CONNECT = 7;
 
-describe.runIf(process.getuid?.() === 0)("another user of this machine", () => {
+describe.skipIf(lacksRoot())("another user of this machine", () => {
   let cluster: TestCluster;
   let shared: string;
   let bystander: ChildProcess;

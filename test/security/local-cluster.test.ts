@@ -15,14 +15,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { runCommand } from "../lib/cluster.ts";
-import { isRoot, unavailable } from "../lib/machine.ts";
+import { lacksRoot, unavailable } from "../lib/machine.ts";
 import { DOWN_MS, Quickstart, UP_MS } from "../lib/quickstart.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const SUBNET = String(10 + (process.pid % 100));
 const SOMEBODY = 54_321;
 
-describe.skipIf(unavailable("docker") || !isRoot())("a local cluster", () => {
+describe.skipIf(unavailable("docker") || lacksRoot())("a local cluster", () => {
   let home: string;
   let cluster: Quickstart | undefined;
 

@@ -4,14 +4,14 @@ import { createConnection } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestCluster, type TestNode } from "../lib/cluster.ts";
-import { isRoot, unavailable } from "../lib/machine.ts";
+import { lacksRoot, unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 const DONE = "the script has ended";
 const BOUND_MS = 15_000;
 const SECRET = "a-password-of-another-service";
 
-describe.skipIf(unavailable("docker") || !isRoot())("a process task", () => {
+describe.skipIf(unavailable("docker") || lacksRoot())("a process task", () => {
   let cluster: TestCluster;
   let node: TestNode;
   let victimPid: number;

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { mountExt4 } from "../../../test/lib/hosts/disk.ts";
 import { Sandbox } from "../../../test/lib/hosts/sandbox.ts";
 import { needing } from "../../../test/lib/later.ts";
-import { findCommand, skipBecause } from "../../../test/lib/machine.ts";
+import { lacksProgram } from "../../../test/lib/machine.ts";
 import { fingerprintOf } from "./fingerprint-driver.ts";
 
 const { signal } = new AbortController();
 const later = (folder: string) => fingerprintOf(folder, Date.now() + 5_000, signal);
-const lacksPython = skipBecause(findCommand("python3") ? undefined : "python3 is not installed");
+const lacksPython = lacksProgram("python3");
 
 // The temporary folder may be in memory or on an overlay, which have no fingerprints.
 describe("a folder's fingerprint on ext4", needing("root"), () => {

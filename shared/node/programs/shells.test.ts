@@ -1,16 +1,20 @@
 import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { needing } from "../../../test/lib/later.ts";
+import { lacksProgram } from "../../../test/lib/machine.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { findCommand } from "./find.ts";
 import { Shells } from "./shells.ts";
 
-const PROGRAMS = ["sh", "bash", "busybox"].flatMap((name) => findCommand(name) ?? []);
+describe("with sh as the shell", () => shellTests("sh"));
+describe.skipIf(lacksProgram("bash"))("with bash as the shell", () => shellTests("bash"));
+describe("with busybox as the shell", needing("busybox"), () => shellTests("busybox"));
 
-describe.each(PROGRAMS)("with %s as the shell", (program) => {
+function shellTests(program: string): void {
   const start = () => {
     const link = join(tempFolder(), "sh");
-    symlinkSync(program, link);
+    symlinkSync(findCommand(program), link);
     const shells = new Shells({ PATH: process.env["PATH"] }, link);
     const run = (words, options) => shells.run(words, { limitMs: 60_000, input: "", ...options });
     return { run, sh: (script, options) => run(["/bin/sh", "-c", script], options) };
@@ -83,4 +87,4 @@ describe.each(PROGRAMS)("with %s as the shell", (program) => {
     );
     expect(await run(["true"])).toMatchObject({ code: 0 });
   });
-});
+}

@@ -16,6 +16,7 @@ import type { ContainerSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { lacksRoot } from "../../lib/machine.ts";
 import { shellSpec } from "./shell.ts";
 import {
   never,
@@ -245,7 +246,7 @@ describe("ProcessRuntime", () => {
       await new Promise((done) => taken.close(done));
     });
 
-    describe.skipIf(process.getuid?.() !== 0)("as root", () => {
+    describe.skipIf(lacksRoot())("as root", () => {
       test("applies the spec's user, groups, folder, names, limits and mounts", async () => {
         const script = [
           "id -u; id -G; pwd; hostname; echo $COLOR; ulimit -n; stat -f -c %T /mnt",

@@ -9,7 +9,7 @@ import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { COARSE_TIME_MS } from "../../../agent/features/volume-backups/changed-files-driver.ts";
 import { fileSystemOf, flush, roomAt } from "../../../agent/volumes/folder-driver.ts";
 import { IS_LONG } from "../../lib/later.ts";
-import { isRoot, unavailable } from "../../lib/machine.ts";
+import { lacksRoot, unavailable } from "../../lib/machine.ts";
 import { tempFolder } from "../../lib/temp-folder.ts";
 import { MirrorNode } from "./mirror-node.ts";
 import { describeTree, shell } from "./node-pair.ts";
@@ -60,7 +60,7 @@ function mountDisk(options: string): void {
   startNode();
 }
 
-describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 600_000 }, () => {
+describe.skipIf(unavailable("rsync") || lacksRoot())("a mirror", { timeout: 600_000 }, () => {
   beforeEach(() => {
     root = tempFolder("skep-mirror-");
     startNode();

@@ -31,7 +31,7 @@ import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
 import { LONG } from "../../lib/later.ts";
-import { isRoot, unavailable } from "../../lib/machine.ts";
+import { lacksRoot, unavailable } from "../../lib/machine.ts";
 import { MirrorNode } from "./mirror-node.ts";
 import { describeTree, shell } from "./node-pair.ts";
 
@@ -211,7 +211,7 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect(finished).not.toEqual([]);
   });
 
-  test.runIf(isRoot())("warns of a file system inside the volume", async () => {
+  test.skipIf(lacksRoot())("warns of a file system inside the volume", async () => {
     shell(volume, "mkdir bound wal; mount --bind bound bound");
     shell(volume, "mount -t tmpfs wal wal");
     try {

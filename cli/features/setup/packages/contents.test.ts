@@ -1,11 +1,11 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { skipBecause } from "../../../../test/lib/machine.ts";
+import { lacksProgram } from "../../../../test/lib/machine.ts";
 import { textOf } from "./archives.ts";
 import { debianContents } from "./contents.ts";
 import { smallSkep } from "./testing.ts";
 
-const lacksPerl = skipBecause(spawnSync("perl", ["-e", ""]).error?.message);
+const lacksPerl = lacksProgram("perl");
 
 test.skipIf(lacksPerl)("the package adds skepd to the exemptions of needrestart", () => {
   const { control, data } = debianContents(smallSkep(), undefined);

@@ -1,16 +1,15 @@
 /** The docker CLI 29 at the newest API, which the hosts' engines and their Swarm don't speak. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { type CommandResult, runCommand } from "../../../lib/cluster.ts";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
+import { lacksConda } from "../../../lib/hosts/conda.ts";
 import { CACHE } from "../../../lib/hosts/debian.ts";
 import { CLI_29 } from "../../../lib/hosts/engines.ts";
 import type { Host } from "../../../lib/hosts.ts";
 import { ON_SWARM, on, type Site } from "../site.ts";
 
 const CLI = join(CACHE, CLI_29, "docker");
-export const HAS_CLI_29: boolean = existsSync(CLI);
 
 /** @param address skepd's or the engine's */
 export function cli29(
@@ -26,7 +25,7 @@ export function api(site: Site): void {
     const { stdout, stderr } = await cli29(site.manager, site.manager.host, args);
     return (stdout + stderr).trim();
   };
-  const newest = test.skipIf(ON_SWARM || !HAS_CLI_29);
+  const newest = test.skipIf(ON_SWARM || lacksConda("docker-cli"));
 
   newest("--memory-swap and --memory-swappiness reach the container", async () => {
     const create = ["service", "create", "--detach", "--no-resolve-image", ...on(site.worker)];

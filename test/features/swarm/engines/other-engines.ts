@@ -4,12 +4,13 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { withFileMounts } from "../../../../agent/runtime/docker/file-mounts.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../../../lib/engine.ts";
+import { lacksConda } from "../../../lib/hosts/conda.ts";
 import type { EngineName } from "../../../lib/hosts/engines.ts";
 import { type Host, type Hosts, startHosts } from "../../../lib/hosts.ts";
 import { LONG } from "../../../lib/later.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ON_SWARM, ORCHESTRATOR, WAIT_MS } from "../site.ts";
-import { cli29, HAS_CLI_29 } from "./api.ts";
+import { cli29 } from "./api.ts";
 
 const BOUND_MS = 300_000;
 const ENGINES = ["docker-20", "docker-28-containerd", "podman"] as const;
@@ -234,7 +235,7 @@ async function tellsMinimum(): Promise<void> {
 }
 
 export function otherEngines(): void {
-  const onSkep = test.runIf(!ON_SWARM && HAS_CLI_29);
+  const onSkep = test.skipIf(ON_SWARM || lacksConda("docker-cli"));
   const options = { ...LONG, timeout: BOUND_MS };
   onSkep.each(ENGINES)("the CLI 29 sees through skepd what %s shows it", options, comparesCli29);
   onSkep("/version tells an engine's higher minimum", options, tellsMinimum);
