@@ -15,12 +15,13 @@ export async function withStackValues<Result>(
   context: CliContext,
   set: Values,
   resolve: (values: ValuesSource) => Promise<Result>,
+  parent?: string,
 ): Promise<Result> {
   let withoutValues: string | undefined;
   try {
     return await resolve(async (stack) => {
       withoutValues = stack;
-      const values = await readValues(context, stack, set);
+      const values = await readValues(context, stack, set, parent);
       if (values !== undefined) withoutValues = undefined;
       return values;
     });

@@ -1,8 +1,11 @@
 /** The one place where the CLI gets the values that a stack's Compose file is resolved with. */
 
-import { isComposeSetting, isVariableName } from "../../../shared/domain/api/stack-variables.ts";
+import {
+  firstImportAdvice,
+  isComposeSetting,
+  isVariableName,
+} from "../../../shared/domain/api/stack-variables.ts";
 import type { Values } from "../../../shared/domain/specs/interpolation.ts";
-import { sh } from "../../../shared/util/command-line.ts";
 import { isBecause } from "../../../shared/util/error-reason.ts";
 import { stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -59,20 +62,23 @@ export async function mayHaveVariables(context: CliContext, stack: string): Prom
   }
 }
 
-/** @param set the values of `--set` */
+/**
+ * @param set the values of `--set`
+ * @param parent the stack from which a preview gets its first variables
+ */
 export async function readValues(
   context: CliContext,
   stack: string,
   set: Values = new Map(),
+  parent: string = stack,
 ): Promise<StackValues | undefined> {
   const { signal } = context;
   const path = stackPath(stack, "variables/values");
   const report = await context.api().call(path, { signal }).catch(withoutRoute);
   if (!report?.Revision) {
     if (set.size === 0) return undefined;
-    const why = `${stack} keeps no variables yet. Once it does, it gets no others`;
-    const first = sh`skep env import .env -p ${stack}`;
-    throw new CliError(EXIT.failed, `--set: ${why}, so begin with all of them: \`${first}\``);
+    const why = `${parent} keeps no variables yet. Once it does, it gets no others`;
+    throw new CliError(EXIT.failed, `--set: ${why}. ${firstImportAdvice(parent)}`);
   }
   const kept = report.Variables.filter(({ Name, Value }) => (set.get(Name) ?? Value) === Value);
   return {

@@ -1,5 +1,6 @@
 /** A stack's variables in the API: `/skep/v1/stacks/NAME/variables`, and a part of each deploy. */
 
+import { sh } from "../../util/command-line.ts";
 import type { StackResult } from "./stack.ts";
 
 export const MAX_VARIABLES = 1_000;
@@ -95,4 +96,10 @@ export function isComposeSetting(name: string): boolean {
 /** These are the names that Compose reads in an env file. */
 export function isVariableName(name: string): boolean {
   return /^[A-Za-z_][\w.-]{0,254}$/.test(name);
+}
+
+/** Says how a stack gets its first variables. Only the user knows whether it has an env file. */
+export function firstImportAdvice(stack: string): string {
+  const command = (file: string): string => sh`skep env import ${file} -p ${stack}`;
+  return `If it has an env file, import that, as in \`${command(".env")}\`. Otherwise run \`${command("/dev/null")}\``;
 }

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import {
+  firstImportAdvice,
   isComposeSetting,
   type VariableReport,
   type VariablesChange,
@@ -156,8 +157,7 @@ async function readVariables(
   const stack = await chosenStack(context, choice);
   const report: VariablesReport = await context.api().call(stackPath(stack, route));
   if (report.Revision > 0) return choice.previews ? report.ForPreviews : report.Variables;
-  const first = sh`skep env import .env -p ${stack}`;
-  throw new CliError(EXIT.failed, `${stack} keeps no variables. \`${first}\` stores them`);
+  throw new CliError(EXIT.failed, `${stack} keeps no variables. ${firstImportAdvice(stack)}`);
 }
 
 async function list(

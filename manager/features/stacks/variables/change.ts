@@ -1,6 +1,9 @@
 /** `skep env set`, `rm` and `import`: stores values, and gives them to all their services or to none. */
 
-import type { VariablesResult } from "../../../../shared/domain/api/stack-variables.ts";
+import {
+  firstImportAdvice,
+  type VariablesResult,
+} from "../../../../shared/domain/api/stack-variables.ts";
 import type {
   DeployedVariables,
   StackFile,
@@ -8,7 +11,6 @@ import type {
 } from "../../../../shared/domain/objects.ts";
 import { expand, namesIn, type Values } from "../../../../shared/domain/specs/interpolation.ts";
 import { withFileIds } from "../../../../shared/domain/specs/spec-parts.ts";
-import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { labelsOf } from "../../../api/feature.ts";
@@ -89,10 +91,8 @@ function store(
 ): StackVariables {
   const stored = tx.get("stackVariables", stack);
   if (stored === undefined && !change.isImport) {
-    const first = sh`skep env import .env -p ${stack}`;
     const why = `${stack} keeps no variables yet. Once it does, it gets no others`;
-    const ahead = `so begin with all of them: \`${first}\`. /dev/null stands for none`;
-    refuse("", `${why}, ${ahead}`, "FAILED_PRECONDITION");
+    refuse("", `${why}. ${firstImportAdvice(stack)}`, "FAILED_PRECONDITION");
   }
   const key = change.isForPreviews ? "forPreviews" : "values";
   const before = stored?.[key] ?? [];
