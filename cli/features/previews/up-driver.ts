@@ -6,7 +6,7 @@ import type {
   PreviewReport,
   PreviewRequest,
 } from "../../../shared/features/previews/api.ts";
-import { previewStackName } from "../../../shared/features/previews/names.ts";
+import { previewStackName, previewVariables } from "../../../shared/features/previews/names.ts";
 import { outsideHostsText } from "../../../shared/features/previews/outside-hosts.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -38,6 +38,8 @@ type Deploy = (context: CliContext, preview?: PreviewDeploy) => Promise<void>;
 export interface PreviewDeploy {
   readonly stack: string;
   readonly id: string;
+  readonly parent: string;
+  readonly variables: ReadonlyMap<string, string>;
   readonly rewrite: (resolved: ResolvedProject) => ResolvedProject;
   /** The restores run during the build. */
   readonly awaitData: () => Promise<void>;
@@ -103,6 +105,8 @@ async function upPreview(
     await deploy(context, {
       stack: opened.Stack,
       id: opened.ID,
+      parent,
+      variables: previewVariables(Name, Object.values(opened.Hosts)),
       rewrite: (resolved) => rewrite(context, resolved, opened, values),
       awaitData: async () => {
         if (Resets && !opened.IsCreated) throw new ReadyToReset();

@@ -162,9 +162,10 @@ async function deploy(
     throw new CliError(EXIT.usage, "--no-cache and --no-build exclude each other");
   }
   const set = parseSetOption(options);
+  const { variables, parent } = toPreview ?? {};
   const resolve = (values: ValuesSource) =>
-    resolveProject(context, stack, { ...options, values }).then(toPreview?.rewrite);
-  const read = () => withStackValues(context, set, resolve);
+    resolveProject(context, stack, { ...options, values, variables }).then(toPreview?.rewrite);
+  const read = () => withStackValues(context, set, resolve, parent);
   if (options.dryRun) {
     if (options.imagesFrom !== undefined)
       throw new CliError(

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import { previewVariables } from "../../../shared/features/previews/names.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { MISSING } from "../docker-driver.ts";
 import { resolveProject } from "./project-driver.ts";
@@ -8,7 +9,7 @@ import { resolveProject } from "./project-driver.ts";
 afterEach(() => void vi.unstubAllEnvs());
 
 /** Resolves a project with a `docker` that is this script. */
-function resolveWith(script: string, env = "") {
+function resolveWith(script: string, env = "", variables = new Map()) {
   const folder = tempFolder();
   const [calls, envFile] = [join(folder, "calls"), join(folder, "env")];
   writeFileSync(join(folder, "docker"), `#!/bin/sh\necho >> ${calls}\n${script}`, { mode: 0o755 });
@@ -16,7 +17,8 @@ function resolveWith(script: string, env = "") {
   vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
   const notes: string[] = [];
   const context = { signal: new AbortController().signal, note: (text) => notes.push(text) };
-  const resolved = resolveProject(context, "shop", { envFile: [envFile], values: async () => {} });
+  const options = { envFile: [envFile], values: async () => {}, variables };
+  const resolved = resolveProject(context, "shop", options);
   return { resolved, notes, calls: () => readFileSync(calls, "utf8").length };
 }
 
@@ -33,6 +35,18 @@ test.each([
   const { resolved, calls } = resolveWith(`echo '${printed}'`, env);
   await resolved;
   expect(calls()).toBe(expected);
+});
+
+test("gives a preview's variables to each call of Compose, if the stack stores none", async () => {
+  vi.stubEnv("SKEP_PREVIEW", "of-the-shell");
+  const printed = JSON.stringify({ name: "shop", secrets: { key: { environment: "KEY" } } });
+  const { resolved, notes } = resolveWith(
+    `echo "$SKEP_PREVIEW $SKEP_PREVIEW_HOST" >&2; echo '${printed}'`,
+    "",
+    previewVariables("pr-42", ["web-pr-42.test", "api-pr-42.test"]),
+  );
+  await (await resolved).compose(["build"], { env: process.env });
+  expect(notes).toEqual(Array(3).fill("pr-42 web-pr-42.test\n"));
 });
 
 test("says that the plugin is missing, instead of docker's complaint about a flag", async () => {

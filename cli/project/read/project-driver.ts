@@ -4,6 +4,7 @@ import { existsSync, statSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
+import type { Values } from "../../../shared/domain/specs/interpolation.ts";
 import { FileTooLarge, readInputFile, readInputText } from "../../../shared/node/input-file.ts";
 import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -41,6 +42,8 @@ export interface ProjectOptions {
   readonly config?: Config | undefined;
   /** By default, the cluster is asked for the stack's variables. */
   readonly values?: ValuesSource;
+  /** Compose gets these beside this machine's variables. */
+  readonly variables?: Values | undefined;
 }
 
 export interface ResolvedProject
@@ -163,6 +166,8 @@ async function openProject(
     ...envFlags(envFiles),
     ...profile.flatMap((name) => ["--profile", name]),
   ];
+  const added = Object.fromEntries(options.variables ?? []);
+  const env = { ...process.env, ...added };
   const likely = likelyFiles(composeFile, envFiles);
   if (options.config === undefined) checkLimits(likely, envFiles, input);
   const findFiles = async (): Promise<Files> => {
@@ -192,7 +197,12 @@ async function openProject(
   let config: Config;
   try {
     const read = (note: CliContext["note"]) =>
-      runDocker(context, ["compose", ...flags, ...CONFIG], { input, note, nextStep: UNREADABLE });
+      runDocker(context, ["compose", ...flags, ...CONFIG], {
+        input,
+        env,
+        note,
+        nextStep: UNREADABLE,
+      });
     config = options.config ?? (await readConfig(quiet, read));
   } catch (error) {
     // The project may only lack the variables that its stack keeps.
@@ -207,7 +217,7 @@ async function openProject(
   if (opened) return opened;
   const files = await findFiles();
   const namesFiles = composeFile.length > 0;
-  return { files, reader: localReader(context, files, { flags, namesFiles }, config) };
+  return { files, reader: localReader(context, files, { flags, namesFiles, added }, config) };
 }
 
 /** A deploy reads its project again if the stack's variables have changed meanwhile. */

@@ -100,17 +100,21 @@ export async function readTemplates(
   }
 }
 
-/** @param chosen its flags choose the project, and have `--file` if `namesFiles` is true */
+/** @param chosen its flags choose the project, and have `--file` if `namesFiles` is true. Each call gets the variables of `added` */
 export function localReader(
   context: CliContext,
   { paths, input, folder, envFiles }: Files,
-  chosen: { flags: readonly string[]; namesFiles: boolean },
+  chosen: { flags: readonly string[]; namesFiles: boolean; added: NodeJS.ProcessEnv },
   config: Config,
 ): Reader {
   return {
     config,
     compose: (args, { variables = [], ...run } = {}, override) => {
-      const env = { ...(run.env ?? process.env), ...Object.fromEntries(variables) };
+      const env = {
+        ...(run.env ?? process.env),
+        ...chosen.added,
+        ...Object.fromEntries(variables),
+      };
       const start = (files: readonly string[], more: Run): Promise<string> =>
         runDocker(context, ["compose", ...chosen.flags, ...files, ...args], {
           ...run,
@@ -124,6 +128,7 @@ export function localReader(
       const named = { COMPOSE_FILE: [...paths, STDIN].join("\n"), COMPOSE_PATH_SEPARATOR: "\n" };
       return start([], { input: override, env: { ...env, ...named } });
     },
-    probe: (variables, included = envFiles) => probeWith(context, folder, variables, included),
+    probe: (variables, included = envFiles) =>
+      probeWith(context, folder, variables, included, { ...process.env, ...chosen.added }),
   };
 }

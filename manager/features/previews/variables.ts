@@ -3,6 +3,7 @@ import type { PreviewSettings, Variable } from "../../../shared/domain/objects.t
 import {
   previewHosts,
   previewStackName,
+  previewVariables,
   withoutStack,
   withPreviewHosts,
 } from "../../../shared/features/previews/names.ts";
@@ -18,7 +19,7 @@ import { membersOf, nameOf } from "../stacks/members.ts";
 import { INHERITED } from "../stacks/variables/inherited.ts";
 
 interface VariablePlan {
-  /** Undefined if the parent has no variables, and so deploys with its checkout's `.env`. */
+  /** Undefined if neither stack has variables, so that the preview deploys with its checkout's `.env`. */
   readonly values?: readonly Variable[];
   /** The preview's host for each of the parent's. */
   readonly hosts: ReadonlyMap<string, string>;
@@ -43,20 +44,21 @@ export function planVariables(
   }));
   const hosts = previewHosts({ name, domain }, sites);
   const record = tx.get("stackVariables", parent);
-  if (record === undefined) return { hosts, acceptedHosts: [] };
-  const [host = ""] = hosts.values();
-  const offered = [
-    { name: "SKEP_PREVIEW", value: name },
-    { name: "SKEP_PREVIEW_HOST", value: host },
-  ];
+  const stored = storedVariables(tx, previewStackName(parent, name));
+  const offered = [...previewVariables(name, hosts.values())].map(([name, value]) => ({
+    name,
+    value,
+    setIndex: INHERITED,
+  }));
+  if (record === undefined)
+    return { hosts, acceptedHosts: [], ...(stored && { values: merged(offered, stored) }) };
   const inherited = [...record.values, ...record.forPreviews, ...offered].map((one) => ({
     ...one,
     value: withPreviewHosts(one.value, hosts),
     setIndex: INHERITED,
   }));
-  const own = ownVariables(tx, previewStackName(parent, name));
-  const byName = new Map([...inherited, ...own].map((one) => [one.name, one]));
-  const values = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const own = stored?.filter(({ setIndex }) => setIndex !== INHERITED) ?? [];
+  const values = merged(inherited, own);
   const decided = [...record.forPreviews, ...own].map((one) => one.name).concat(sharedVariables);
   const outside = values
     .filter((one) => !overridden.includes(one.name))
@@ -75,7 +77,13 @@ export function planVariables(
   return { values, hosts, acceptedHosts, problem };
 }
 
-function ownVariables(tx: ReadTx, stack: string): readonly Variable[] {
-  const record = isPreview(tx.get("ownedStack", stack)) && tx.get("stackVariables", stack);
-  return record ? record.values.filter(({ setIndex }) => setIndex !== INHERITED) : [];
+function storedVariables(tx: ReadTx, stack: string): readonly Variable[] | undefined {
+  const record = tx.get("stackVariables", stack);
+  return isPreview(tx.get("ownedStack", stack)) ? record?.values : undefined;
+}
+
+/** Of two variables with one name, the later one counts. */
+function merged(...lists: readonly (readonly Variable[])[]): readonly Variable[] {
+  const byName = new Map(lists.flat().map((one) => [one.name, one]));
+  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

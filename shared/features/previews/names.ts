@@ -68,6 +68,17 @@ export function previewHosts(
   return hosts;
 }
 
+/** The variables that each preview's Compose file can use. */
+export function previewVariables(
+  name: string,
+  [host = ""]: Iterable<string>,
+): ReadonlyMap<string, string> {
+  return new Map([
+    ["SKEP_PREVIEW", name],
+    ["SKEP_PREVIEW_HOST", host],
+  ]);
+}
+
 function freeHost(place: PreviewPlace, service: string, taken: readonly string[]): string {
   const room = MAX_LABEL_LENGTH - place.name.length - "-99-".length;
   const label = service.toLowerCase().replace(/[^a-z0-9]/g, "-");

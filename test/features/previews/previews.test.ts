@@ -270,6 +270,18 @@ describe("a preview's variables", () => {
     expect(cluster.tracesOf(STACK)).toEqual([]);
   });
 
+  test("include its name and host, also if only the preview stores variables", async () => {
+    await admin.open();
+    expect(cluster.store.view((tx) => tx.get("stackVariables", STACK))).toBeUndefined();
+    await set(STACK, { A: "1" }, { IsImport: true });
+    await admin.open();
+    expect(values()).toEqual({
+      A: "1",
+      SKEP_PREVIEW: "pr-42",
+      SKEP_PREVIEW_HOST: "web-pr-42.preview.test",
+    });
+  });
+
   test("are marked as waiting from a change in the parent until the next deploy", async () => {
     const waiting = () => cluster.store.view((tx) => outdatedInPreview(tx, STACK));
     const marked = () => cluster.store.view((tx) => reportVariables(tx, "staging", true));
