@@ -12,3 +12,11 @@ export function cached<Key, Value>(cache: Cache<Key, Value>, key: Key, make: () 
   }
   return value;
 }
+
+/** Returns a function that calls `make` once for each object. The object must not change. */
+export function cachedByObject<Key extends object, Value>(
+  make: (key: Key) => Value,
+): (key: Key) => Value {
+  const cache = new WeakMap<Key, Value>();
+  return (key) => cached(cache, key, () => make(key));
+}

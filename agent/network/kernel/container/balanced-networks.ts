@@ -1,6 +1,6 @@
 /** Splits a topology by network, so that a container's plan costs only what its own networks have. */
 
-import { cachedByObject } from "../mesh/mesh-ports.ts";
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import { type Topology, type TopologyMember, virtualIpsOn } from "../topology.ts";
 
 /** All that a network's virtual addresses depend on. */

@@ -2,10 +2,11 @@
  * Finds networks that would cut this host off: an overlay with the subnet of the machines' own
  * network would capture packets to the host's router, managers and peers.
  */
+
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import { contains, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import type { Overlay } from "../../segments.ts";
 import type { LinkView, RouteView } from "../commands/links.ts";
-import { cachedByObject } from "../mesh/mesh-ports.ts";
 import { isOverlayDevice } from "../names.ts";
 
 /** Maps each address that this host depends on to a description, such as "a router". */

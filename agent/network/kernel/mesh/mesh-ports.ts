@@ -3,7 +3,7 @@
 import type { BindAddress } from "../../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { rangesOf } from "../../../../shared/domain/specs/port-ranges.ts";
-import { cached } from "../../../../shared/util/cached.ts";
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
@@ -87,13 +87,6 @@ export function addressOf({ labels }: TopologyService): IpAddress | "" | undefin
 
 export function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {
   return first === undefined ? [] : [[first, ...rest]];
-}
-
-export function cachedByObject<Key extends object, Value>(
-  make: (key: Key) => Value,
-): (key: Key) => Value {
-  const cache = new WeakMap<Key, Value>();
-  return (key) => cached(cache, key, () => make(key));
 }
 
 /** Only a range of at least this many ports gets a rule, since packets pass those one by one. */

@@ -7,13 +7,14 @@
  * hook, so root reaches every port of its tasks. plan-local-users.ts limits the other users.
  */
 
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { eachFamily, FAMILIES, familyOf, WORDS } from "../nft/families.ts";
 import { type NftChain, type NftTable, named, nftMap, nftSet } from "../nft/nft-table.ts";
 import { macOf, type OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyMember, TopologyService } from "../topology.ts";
-import { cachedByObject, setOf } from "./mesh-ports.ts";
+import { setOf } from "./mesh-ports.ts";
 
 /** Rules for the forward hook. They belong before any rule that accepts. */
 export function checkAdmission({ closed, bridge }: OverlayPlan): readonly CommandText[] {

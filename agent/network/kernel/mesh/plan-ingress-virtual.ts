@@ -6,12 +6,13 @@
  * A closed network has only the targets of published ports, so the mesh's maps of backends serve.
  */
 
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { eachFamily, FAMILIES, familyOf, WORDS } from "../nft/families.ts";
 import { type NftChain, type NftSet, type NftTable, nftMap } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import { type TopologyService, virtualIpsOn } from "../topology.ts";
-import { cachedByObject, type PortGroup, setOf } from "./mesh-ports.ts";
+import { type PortGroup, setOf } from "./mesh-ports.ts";
 import { isBound } from "./plan-bound.ts";
 
 /** A group of published ports that has a ready task. */

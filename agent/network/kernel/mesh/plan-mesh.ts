@@ -6,6 +6,7 @@
  */
 
 import { CLIENT_IP_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
@@ -34,7 +35,6 @@ import type { PublishedPort, Topology, TopologyMember, TopologyService } from ".
 import {
   addressOf,
   asGroups,
-  cachedByObject,
   type ListedPorts,
   layoutOf,
   listPorts,

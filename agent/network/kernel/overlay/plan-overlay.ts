@@ -6,13 +6,13 @@
 
 import { engineNetworkName } from "../../../../shared/domain/network/engine-names.ts";
 import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/domain/network/mac.ts";
+import { cachedByObject } from "../../../../shared/util/cached.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
 import { overlayMtu, packetSizes, widestEncrypted } from "../../packet-sizes.ts";
 import type { Overlay } from "../../segments.ts";
 import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
-import { cachedByObject } from "../mesh/mesh-ports.ts";
 import { bridgeName, vxlanName } from "../names.ts";
 import { isIpv6, type Peer, type Topology, virtualIpsOn } from "../topology.ts";
 
