@@ -55,7 +55,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
   ],
   "Compose and the docker CLI": ["cli/project/quoted-input.ts"],
   "Go's runtime, in Compose": ["cli/project/compose-bounds-driver.ts"],
-  find: ["agent/volumes/folder-driver.ts"],
+  find: ["agent/paths/empty-folder-driver.ts"],
   rsync: ["agent/features/volume-moves/rsync/rsync-command.ts"],
   restic: ["agent/features/volume-backups/restic-output.ts"],
   "nft, iptables, ip and bridge": [

@@ -1,7 +1,7 @@
 /** Finds the folders in which the engine keeps images, and flushes them. */
 import { readFile } from "node:fs/promises";
 import { hostRoot } from "../../shared/node/host-root.ts";
-import { BRIEF, runProgram } from "../../shared/node/programs/run.ts";
+import { runProgram } from "../../shared/node/programs/run.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { EngineInfo } from "./engine-types.ts";
 
@@ -55,12 +55,6 @@ export async function runSync(script: string, paths: readonly string[]): Promise
   });
   if (code === 0) return;
   throw new ClusterError("UNAVAILABLE", `cannot flush the engine's disk: ${stderr.trim()}`);
-}
-
-/** False for a folder that is missing, or only for root. */
-export async function isEmptyFolder(path: string): Promise<boolean> {
-  const { stdout } = await runProgram(["find", path, "-maxdepth", "0", "-empty"], BRIEF);
-  return stdout.length > 0;
 }
 
 /** Throws the error, unless it says that the file is missing or only for root. */

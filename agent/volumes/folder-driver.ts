@@ -10,7 +10,8 @@ import {
   writeFileAtomic,
 } from "../../shared/node/atomic-file.ts";
 import { unlessMissing } from "../../shared/node/optional-files.ts";
-import { BRIEF, outputOf, ProgramError, runProgram } from "../../shared/node/programs/run.ts";
+import { outputOf } from "../../shared/node/programs/run.ts";
+import { isEmptyOrMissing } from "../paths/empty-folder-driver.ts";
 import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
 import type { Disk } from "./disk.ts";
@@ -26,15 +27,6 @@ export const folderIdOf: PathJob<string, string | undefined> = pathJob(
     return stats && `${stats.ino}:${stats.birthtimeNs}`;
   },
 );
-
-/** A missing folder is empty too. Each task with a volume waits for this, so it starts no helper. */
-export async function isEmpty(path: string): Promise<boolean> {
-  const words = ["find", `${path}/`, "-mindepth", "1", "-maxdepth", "1", "-print", "-quit"];
-  const outcome = await runProgram(words, { ...BRIEF, env: { ...process.env, LC_ALL: "C" } });
-  const isMissing = outcome.stderr.trimEnd().endsWith(": No such file or directory");
-  if (outcome.code !== 0 && !isMissing) throw new ProgramError(words, outcome);
-  return outcome.stdout === "";
-}
 
 export const fileSystemOf: PathJob<string, { readonly type: number; readonly freeBytes: number }> =
   pathJob("file system", async (path: string) => {
@@ -78,7 +70,7 @@ export const HOST_DISK: Disk = {
   createdMsOf: pathJob("creation time", async (path: string) => {
     return (await stat(path).catch(unlessMissing))?.birthtimeMs;
   }),
-  isEmpty,
+  isEmpty: isEmptyOrMissing,
   measure: (path, maxFiles, signal) => measureFolder([path, maxFiles], signal),
   survey: pathJob("survey", survey),
   makeFolder: pathJob("make a folder", async (path: string) => {

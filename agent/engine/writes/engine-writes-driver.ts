@@ -10,9 +10,10 @@ import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import { isSeenEmpty } from "../../paths/empty-folder-driver.ts";
 import { type EngineClient, EngineError } from "../client-driver.ts";
 import type { EngineInfo } from "../engine-types.ts";
-import { isEmptyFolder, unlessHidden } from "../storage-driver.ts";
+import { unlessHidden } from "../storage-driver.ts";
 import { repairOptionFiles, syncOptionFiles } from "./option-files-driver.ts";
 import {
   type DamagedImage,
@@ -162,7 +163,7 @@ export class EngineWrites {
 
   async #flushFilled(note: WriteNote, info: EngineInfo): Promise<void> {
     for (const name of filledBy(note)) {
-      if (!(await isEmptyFolder(volumeFolder(note, name)))) return this.#options.flush(info);
+      if (!(await isSeenEmpty(volumeFolder(note, name)))) return this.#options.flush(info);
     }
   }
 

@@ -1,9 +1,9 @@
 /** Empties a volume that Docker was filling from an image at a power cut. Docker fills only empty ones. */
 import { uptime } from "node:os";
 import { BRIEF, outputOf } from "../../../shared/node/programs/run.ts";
-import { isEmptyFolder } from "../../engine/storage-driver.ts";
 import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
 import { filledBy, volumeFolder, type WriteNote } from "../../engine/writes/write-note.ts";
+import { isSeenEmpty } from "../../paths/empty-folder-driver.ts";
 import { TASK_LABEL } from "../../runtime/docker/container-plan.ts";
 
 interface ListedContainer {
@@ -54,7 +54,7 @@ async function emptyVolume(repair: Repair, note: WriteNote, name: string): Promi
   // Docker fills a volume when it creates a container, and not at the start.
   for (const { Id } of users)
     await engine.call("DELETE", `/containers/${Id}`, { expected: [404] }, signal);
-  if (await isEmptyFolder(folder)) return;
+  if (await isSeenEmpty(folder)) return;
   // A new entry beside the folder would change the volume's time of creation, which identifies it.
   const aside = `${note.root}/skep-torn-volumes/${encodeURIComponent(name)}-${note.sinceMs}`;
   await shell(MOVE_ASIDE, folder, aside);

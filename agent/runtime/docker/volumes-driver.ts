@@ -23,9 +23,9 @@ import { plainPath } from "../../../shared/util/plain-path.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
 import type { EngineEvent } from "../../engine/engine-types.ts";
-import { isEmptyFolder } from "../../engine/storage-driver.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import type { NotedVolume } from "../../engine/writes/write-note.ts";
+import { isSeenEmpty } from "../../paths/empty-folder-driver.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
 import type {
   MountedVolume,
@@ -175,7 +175,7 @@ export class EngineVolumes implements RuntimeVolumes {
       const { Name, Options } = VolumeOptions?.DriverConfig ?? {};
       const volume = found ?? { Driver: Name || "local", Options };
       if (volume.Driver !== "local" || volume.Options?.["device"] !== undefined) continue;
-      if (!found || (await isEmptyFolder(this.root + found.Mountpoint))) names.push(Source);
+      if (!found || (await isSeenEmpty(this.root + found.Mountpoint))) names.push(Source);
     }
     if (names.length === 0) return create();
     return this.#writes.during({ kind: "fill", names }, create, signal);

@@ -3,8 +3,8 @@ import type { Duplex } from "node:stream";
 import { pipeBytes } from "../../../../shared/node/direct-streams/pipe-bytes.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../../shared/util/backoff.ts";
+import { isEmptyOrMissing } from "../../../paths/empty-folder-driver.ts";
 import type { Filled, Filler, FillJob, Progress } from "../../../volumes/filler.ts";
-import { isEmpty } from "../../../volumes/folder-driver.ts";
 import { refusal } from "../../../volumes/volume-store-driver.ts";
 import {
   encodeMessage,
@@ -106,7 +106,8 @@ export class Receiver implements Filler<unknown> {
     { sandbox, planId }: Copy,
     signal: AbortSignal,
   ): Promise<{ readonly plan: Plan; readonly verdict: Verdict }> {
-    const asked = { ask: "pass", planId, isEmpty: await isEmpty(job.staging.path) } as const;
+    const isEmpty = await isEmptyOrMissing(job.staging.path);
+    const asked = { ask: "pass", planId, isEmpty } as const;
     return this.#ask(job, asked, signal, async (stream, reader) => {
       await outdate(job, sandbox, reader, signal);
       const plan = parsePlan(await reader.next());
