@@ -4,6 +4,7 @@ import { FAILOVER_LABEL } from "../../shared/domain/labels/failover-label.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
+import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { needsOf } from "../volumes/claim.ts";
 import type { GroupLoad, NodeSource } from "./candidates.ts";
 import { rejectionOf } from "./filters.ts";
@@ -39,7 +40,8 @@ export interface Choosing {
  * | E | starts again after its slot's last task | that task's node                              |
  * | F | is any other                            | no node                                       |
  *
- * If D would overfill that node while another replica stays, an update's old task stops first.
+ * If D would overfill that node, the kernel could kill any task there. So an update's old task stops
+ * first, unless the spec itself asks for start-first and no other replica stays.
  *
  * INVARIANT: between two calls, the view changes only by placing the task on the returned node.
  */
@@ -96,7 +98,7 @@ export class MemoryChoice {
       const isSound: NodeTest = ({ slot }) => load.faulty?.has(slot) !== true;
       const node = this.#most(roomOn, isSound) ?? this.#most(roomOn, () => true);
       const overfills = node !== undefined && memory.overfills(node, size.startBytes, credits);
-      return overfills && memory.hasSteadyPeer(task) && mayTakePlace(task) ? undefined : node;
+      return overfills && mayStopFirst(view, task) && mayTakePlace(task) ? undefined : node;
     }
     const ownId = memory.ownNodeOf(task);
     const own = ownId && view.node(ownId);
@@ -127,6 +129,11 @@ export function mustStart(view: SchedulerView, task: Task): boolean {
   const { memory } = view;
   const isOfUpdate = task.replaces !== undefined || view.startsFirst(task.serviceId);
   return !memory.isExtra(task) || (isOfUpdate && memory.hasElder(task));
+}
+
+function mayStopFirst(view: SchedulerView, task: Task): boolean {
+  const spec = view.service(task.serviceId)?.spec ?? {};
+  return !asksToStartFirst(spec) || view.memory.hasSteadyPeer(task);
 }
 
 /** Returns the roomiest node for the task or its replacement. Undefined if none is to be expected. */

@@ -1,5 +1,6 @@
 /** Where tasks go, and which of them wait, once their sizes are measured. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { createNetwork, INGRESS_SPEC } from "../../../manager/control/network-writes.ts";
 import { MEMORY } from "../../../manager/features/memory/feature.ts";
 import { shortagesIn } from "../../../manager/features/plan/shortage.ts";
 import { newRebalance, planRebalance } from "../../../manager/features/rebalance/rebalance-plan.ts";
@@ -185,6 +186,27 @@ test.each([
   }
   expect(cluster.service("web").updateStatus.state).toBe("completed");
   expect(highest(cluster) > 1).toBe(overfills);
+});
+
+test.each([
+  ["starts first where two tasks fit", 2_000, 1],
+  ["stops first where its successor would overfill the node", 1_000, 0],
+])("a site's only replica without an update order %s", async (_how, nodeMib, fewest) => {
+  const cluster = await clusterOf(nodeMib);
+  await cluster.store.update((tx) => createNetwork(tx, "ingress", INGRESS_SPEC, []));
+  await cluster.add("worker", 450);
+  await cluster.add("web", 350, app(1, {}, { Labels: { "skep.http": "shop.test:80" } }));
+  await cluster.pass(40);
+  await update(cluster, "web");
+  const running = [];
+  for (let second = 0; second < 40; second++) {
+    await cluster.pass(1);
+    running.push(cluster.nodesOf("web").length);
+  }
+  expect([cluster.wanted("web"), cluster.waiting("web")]).toEqual([["1:running@2"], []]);
+  expect(cluster.service("web").updateStatus.state).toBe("completed");
+  expect(highest(cluster)).toBeLessThan(1);
+  expect(Math.min(...running)).toBe(fewest);
 });
 
 test.each([
