@@ -38,7 +38,13 @@ import { adoptVolumes } from "./found-volumes.ts";
 import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
 import { OUTDATED } from "./kept-image.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
-import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
+import {
+  changesOf,
+  composeFilesOf,
+  noteDeploy,
+  settleStackMounts,
+  unchangedOf,
+} from "./mount-writes.ts";
 import { deployNetworks } from "./network-writes.ts";
 import {
   laterCommands,
@@ -133,8 +139,10 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   review.note(SEEN_VOLUMES, deploy.seen);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
+  const unchanged = unchangedOf(wanted);
   const leaving = settleStackMounts(write, {
     changes: changesOf(write, changed, deploy),
+    unchanged,
     removed,
     files: composeFilesOf(write, deploy),
     renews: deploy.anonymousVolumes === "renew",
@@ -148,7 +156,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     if (created !== undefined) outcome.warn("service", Name, inheritanceWarnings(tx, created));
     if (!leaving.includes(Name)) outcome.warn("service", Name, notices);
   }
-  for (const { stored } of wanted.filter(isUnchanged)) if (stored) checkUnchanged(write, stored);
+  for (const service of unchanged) checkUnchanged(write, service);
   noteDeploy(write, wanted, deploy);
   const renewed = afterDeploy(write, (service) => !deploy.isPart || !isUnlisted(service));
   const retries = wanted

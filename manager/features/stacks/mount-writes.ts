@@ -13,7 +13,7 @@ import { baseName } from "../../volumes/mounts/twins.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
-import { put, type WantedService } from "./service-writes.ts";
+import { isUnchanged, put, type WantedService } from "./service-writes.ts";
 
 /** A rollback reads no image, so the service remembers those of its versions. */
 const MAX_IMAGES = 10;
@@ -29,6 +29,10 @@ export function changesOf(
     if (after === undefined || after.specVersion === before?.specVersion) return [];
     return { before, after: withImageVolumes(after, deploy) };
   });
+}
+
+export function unchangedOf(wanted: readonly WantedService[]): readonly Service[] {
+  return wanted.filter(isUnchanged).flatMap(({ stored }) => stored ?? []);
 }
 
 function withImageVolumes(service: Service, deploy: Deploy | undefined): Service {

@@ -52,7 +52,7 @@ import { differenceOf } from "./difference.ts";
 import { failingIn } from "./failing.ts";
 import { reviveFile } from "./file-writes.ts";
 import { membersOf, nameOf, ownObject, stackOf } from "./members.ts";
-import { changesOf, settleStackMounts } from "./mount-writes.ts";
+import { changesOf, settleStackMounts, unchangedOf } from "./mount-writes.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { noteCommand } from "./order.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
@@ -141,14 +141,13 @@ function apply(write: StackWrite, given: Arguments): StackRollback {
     )
     .map((one) => ({ ...one, spec: sharing(one.spec, one.stored) }));
   const wanted = withProtections(write, earlier);
-  for (const { stored } of wanted.filter(isUnchanged)) {
-    if (stored !== undefined) outcome.note("none", "service", nameOf(stored), stored.id);
-  }
+  const unchanged = unchangedOf(wanted);
+  for (const service of unchanged) outcome.note("none", "service", nameOf(service), service.id);
   const changed = wanted.filter((one) => !isUnchanged(one));
   for (const one of changed) outcome.warn("service", nameOf(one), imageWarnings(one));
   const cause = `rollback of the stack ${stack} to its version ${version.version}`;
   writeServices(write, changed, { kind: "rollback", cause });
-  settleStackMounts(write, { changes: changesOf(write, changed), removed });
+  settleStackMounts(write, { changes: changesOf(write, changed), unchanged, removed });
   const next = finishWrite(
     write,
     history,

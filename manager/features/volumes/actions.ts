@@ -23,6 +23,7 @@ import {
   type ServiceAction,
   serviceAction,
 } from "../../api/action.ts";
+import { namesOf as listed } from "../../checks/wording.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
@@ -80,9 +81,16 @@ export const leaveVolumes: ClusterAction = (document) => {
   const { Names = [] } = conform(document, NAMES, "");
   if (Names.length === 0) refuse("Names", "expected the name of a volume");
   return (tx, _now, { views }) => {
+    const warnings: string[] = [];
     for (const typed of Names) {
       const name = typed.startsWith("/") ? plainPath(typed) : typed;
-      if (release(tx, name).length > 0) continue;
+      const services = [...new Set(release(tx, name).map(({ service }) => service))];
+      // A refusal names only one of them.
+      if (services.length > 1) {
+        const all = listed(services.map((one) => shown(tx, "service", one)));
+        warnings.push(`${all} have data in ${name}. The next change of each may leave them behind`);
+      }
+      if (services.length > 0) continue;
       // No service has used the volume yet, but a node may have it from the time before Skep.
       const lists = views.read(VOLUME_LISTS);
       if (meansFolder(name) || ![...tx.all("node")].some(({ id }) => lists?.has(id, name))) {
@@ -91,7 +99,7 @@ export const leaveVolumes: ClusterAction = (document) => {
       }
       noteForgotten(tx, name);
     }
-    return [];
+    return warnings;
   };
 };
 

@@ -14,6 +14,7 @@ import { checkLeaving } from "./left.ts";
 import { NO_LISTS, VOLUME_LISTS } from "./lists.ts";
 import { contentFrom, lookInto, looksFor } from "./looks.ts";
 import { hasOwnData, isSplitByTasks, newRecord, usedHomeOf, withId } from "./records.ts";
+import { unusedReleases } from "./released.ts";
 import { replicaWriters } from "./replica-writers.ts";
 import type { Findings, MountChange, MountRequest, MountVerdict, Scene } from "./scene.ts";
 import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
@@ -44,9 +45,10 @@ export function checkMounts(
   const checks = scene.changes
     .filter(({ after }) => hasOwnData(after))
     .map((change) => checkService(scene, change, earlierOf(change)));
+  const ended = checks.flatMap(({ outdated }) => outdated);
   return {
     verdicts: checks.flatMap(({ verdicts }) => verdicts),
-    outdated: checks.flatMap(({ outdated }) => outdated),
+    outdated: [...ended, ...unusedReleases(tx, ended, request.unchanged ?? [])],
     records: checks.flatMap(({ records }) => records),
     homeless: checks.flatMap(({ homeless }) => homeless),
   };

@@ -24,6 +24,8 @@ export interface Files {
 
 export interface MountRequest {
   readonly changes: readonly MountChange[];
+  /** The services that the request deploys as they are. */
+  readonly unchanged?: readonly Service[];
   /** The services that the request has removed. */
   readonly removed?: readonly Service[];
   readonly files?: Files | undefined;

@@ -82,8 +82,18 @@ describe.each(Object.entries(CLIENTS))("through %s", (_client, deploy) => {
   test("two services leave their common volume after one command", async () => {
     const both = (one) => [app("web", [one]), app("worker", [one], { Image: "worker" })];
     const shop = await shopWith(...both("up:/up"));
-    await shop.leave(toLeave(await deploy(shop, both("new:/up"))));
+    expect(await shop.leave(toLeave(await deploy(shop, both("new:/up"))))).toEqual([
+      "shop_web and shop_worker have data in up. The next change of each may leave them behind",
+    ]);
     expect(await deploy(shop, both("new:/up"))).toBe("");
+  });
+
+  test("a sharer that keeps the volume through that deploy is asked when it leaves later", async () => {
+    const both = (web, worker) => [app("web", [web]), app("worker", [worker], { Image: "worker" })];
+    const shop = await shopWith(...both("up:/up", "up:/up"));
+    await shop.leave(toLeave(await deploy(shop, both("new:/up", "up:/up"))));
+    expect(await deploy(shop, both("new:/up", "up:/up"))).toBe("");
+    expect(toLeave(await deploy(shop, both("new:/up", "pu:/up")))).toBe("up");
   });
 
   test("a removed stack comes back with another volume once the first is left", async () => {
