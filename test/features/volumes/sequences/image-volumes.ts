@@ -252,7 +252,7 @@ export const IMAGE_VOLUMES: Sequences = {
       await app.write("a");
       const id = await app.id();
       const scaled = await app.up({ deploy: { replicas: 3 } }, "--yes");
-      assert.match(scaled, /but the first.* \/uploads end/s);
+      assert.match(scaled, /but the first.* \/uploads are lost/s);
       await app.up();
       assert.equal(await app.id(), id);
       await app.up({}, "-V");
