@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { withAccept } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
+import { fullServiceName } from "../project/names/named-services.ts";
 import { act, type WaitOptions, withWait } from "../waiting/service-action.ts";
 
 const DECISIONS = {
@@ -16,7 +17,8 @@ export function registerUpdate(program: Command, context: CliContext): void {
     withAccept(withWait(update.command(name).description(help)))
       .argument("<service...>")
       .action(async (names: string[], options: WaitOptions) => {
-        for (const service of names) await act(context, service, `${name}-update`, options);
+        for (const service of names)
+          await act(context, await fullServiceName(context, service), `${name}-update`, options);
       });
   }
   update
@@ -24,6 +26,9 @@ export function registerUpdate(program: Command, context: CliContext): void {
     .description("Replace no further tasks until resume or abort")
     .argument("<service...>")
     .action(async (names: string[]) => {
-      for (const service of names) await act(context, service, "pause-update", { detach: true });
+      for (const service of names)
+        await act(context, await fullServiceName(context, service), "pause-update", {
+          detach: true,
+        });
     });
 }

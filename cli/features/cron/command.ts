@@ -10,6 +10,7 @@ import { type OutputOptions, type OutputRow, renderRows } from "../../base/outpu
 import { poll } from "../../base/poll.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
+import { fullServiceName } from "../../project/names/named-services.ts";
 import { act } from "../../waiting/service-action.ts";
 
 const COLUMNS = { Name: "NAME", Schedule: "SCHEDULE", NextRun: "NEXT RUN", LastRun: "LAST RUN" };
@@ -29,7 +30,9 @@ export function registerCron(program: Command, context: CliContext): void {
   withOutput(cron.command("history").description("List the last runs, the newest first"), false)
     .argument("<service>")
     .action(async (name: string, options: OutputOptions) => {
-      const runs = (await getSchedule(context, name)).Runs.toReversed();
+      const runs = (
+        await getSchedule(context, await fullServiceName(context, name))
+      ).Runs.toReversed();
       const rows = runs.map((run) => runRow(run, context.now()));
       context.write(renderRows(rows, RUN_COLUMNS, runs, options));
     });
@@ -38,7 +41,8 @@ export function registerCron(program: Command, context: CliContext): void {
     .description("Run a job now, besides its schedule")
     .argument("<service>")
     .option("-d, --detach", "Return at once instead of waiting for the run to finish")
-    .action(async (name: string, { detach }: { readonly detach?: boolean }) => {
+    .action(async (typed: string, { detach }: { readonly detach?: boolean }) => {
+      const name = await fullServiceName(context, typed);
       await act(context, name, "run", { detach: true });
       if (detach !== true) await waitForRun(context, name);
     });
@@ -51,7 +55,10 @@ export function registerCron(program: Command, context: CliContext): void {
       .description(what)
       .argument("<service...>")
       .action(async (names: string[]) => {
-        for (const name of names) await act(context, name, `${verb}-schedule`, { detach: true });
+        for (const name of names)
+          await act(context, await fullServiceName(context, name), `${verb}-schedule`, {
+            detach: true,
+          });
       });
   }
 }
