@@ -16,6 +16,8 @@ export interface Facts {
   readonly foreignDeployer?: GitRepository | undefined;
   readonly otherFiles?: { last: readonly string[]; now: readonly string[] } | undefined;
   readonly namesakes?: readonly Namesake[];
+  /** The project's own stack, if it has a service that the file calls as `stack` is called. */
+  readonly stackOfService?: string;
   /** `deploy` is the command that sends the files. */
   readonly stale?: readonly { service: string; verb: string; targets: string; deploy: string }[];
   readonly removesVariables?: boolean;
@@ -107,6 +109,19 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
         name: stack,
         text: `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}`,
         ahead: `Write name: ${Stack} into the file, or run \`${sh`skep up -p ${Stack}`}\`. For a second stack, add -p ${stack}`,
+      })),
+  },
+  {
+    id: "service-as-stack",
+    protects: "a project's data and jobs",
+    finds: "start a second stack that has the name of a deployed service, as `skep up web` would",
+    instead: "`skep up` without an argument, or with `-p`",
+    check: ({ stack = "", stackOfService }) =>
+      listOf(stackOfService).map((own) => ({
+        kind: "stack",
+        name: stack,
+        text: `${stack} is a service of the stack ${own}, but the argument names a stack. All services would run a second time, without their data`,
+        ahead: `Leave the argument out: a deploy replaces only what has changed. For a second stack, write -p ${stack}`,
       })),
   },
   {

@@ -42,6 +42,7 @@ interface CommandOptions extends ProjectOptions, SetOption, ImageOptions, GuardO
   readonly rollback?: boolean;
   /** `docker stack deploy` names unchanged services too, and runs their jobs again. */
   readonly isLikeDocker?: boolean;
+  readonly isArgument?: boolean;
 }
 
 export interface ComposeNames extends Pick<ProjectOptions, "composeFile"> {
@@ -68,7 +69,7 @@ export function registerStack(program: Command, context: CliContext): void {
       if (given.rollback && !wait)
         throw new CliError(EXIT.usage, "--rollback and --detach exclude each other");
       const prune = given.prune === true || given.removeOrphans === true;
-      const options = { ...named, prune, wait };
+      const options = { ...named, prune, wait, isArgument: stack !== given.projectName };
       return upWithPreview(context, stack, options, (inner, preview) =>
         deploy(inner, preview?.stack ?? stack, { ...options, strict: true }, preview),
       );

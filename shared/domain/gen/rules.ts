@@ -29,6 +29,7 @@ export const ASKING_RULES: readonly string[] = [
   "second-port",
   "second-writer",
   "secret-file",
+  "service-as-stack",
   "site-protection",
   "socket-folder",
   "split-data",

@@ -4,7 +4,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { PROJECT_RULES } from "../../../cli/api/project-rules.ts";
 import { upWithPreview } from "../../../cli/features/previews/up-driver.ts";
 import { deployProject } from "../../../cli/features/stacks/compose/deploy-driver.ts";
@@ -137,6 +137,17 @@ const CASES: Record<string, (run: (command: Command) => Promise<void>, operator)
       const renamed = join(folder, "../diary");
       renameSync(folder, renamed);
       return { change: up(renamed, web), ahead: up(renamed, web, NAMED) };
+    },
+    async "service-as-stack"(run) {
+      await run(up(folderCalled("blog")));
+      fakeCompose({ name: "blog", services: { web: { image: "app:1" } } });
+      const folder = folderCalled("web");
+      const named = { ...NAMED, composeFile: [join(folder, "compose.yaml")] };
+      writeFileSync(named.composeFile[0], "");
+      return {
+        change: up(folder, {}, { ...named, isArgument: true }),
+        ahead: up(folder, {}, named),
+      };
     },
     async "stale-file"(run) {
       const key = join(tempFolder(), "key");
@@ -327,6 +338,21 @@ test.for(PROJECT_RULES)("$id $verdict, and no other yes passes it", async ({ id,
   const others = PROJECT_RULES.flatMap((rule) => (rule.id === id ? [] : rule.id));
   expect(await stoppedBy(change, others)).toEqual([id]);
   expect(await stoppedBy(change, [id])).toEqual(verdict === "asks" ? [] : [id]);
+});
+
+test("a stack may have the name of a service that its project has not deployed", async () => {
+  const { change, run, stoppedBy } = await sceneOf("service-as-stack");
+  await run(skep("service rm blog_web"));
+  expect(await stoppedBy(change)).toEqual([]);
+});
+
+test("skep autoscale, cron and update take the file's name of a service", async () => {
+  const { run } = await sceneOf("service-as-stack");
+  vi.stubEnv("COMPOSE_FILE", "compose.yaml");
+  await run(async (context) => {
+    for (const verb of ["autoscale unpin", "cron run", "cron history", "update promote"])
+      await expect(skep(`${verb} web`)(context), verb).rejects.toThrow(/blog_web/);
+  });
 });
 
 test("a yes to an unset variable drops no password of a missing env_file", async () => {

@@ -49,7 +49,12 @@ import {
 import { promotionRemarks, withPromotedImages } from "./images/promotion.ts";
 import { settleRebuilds } from "./images/rebuilds-driver.ts";
 import { loginValueRemarks } from "./login-values-driver.ts";
-import { type EarlierDeploys, mistakenStackFacts, sourceOf } from "./mistaken-stack-driver.ts";
+import {
+  type EarlierDeploys,
+  meantServiceFacts,
+  mistakenStackFacts,
+  sourceOf,
+} from "./mistaken-stack-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 import { alterationsOf, faultsOf, fromManager, reportOn, underRule } from "./remarks-text.ts";
@@ -58,6 +63,8 @@ import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOptions {
   /** The command has the stack's name as an argument or a flag. */
   readonly isNamed?: boolean;
+  /** The name is the argument of `skep up`, which Compose takes for a service. */
+  readonly isArgument?: boolean;
   readonly prune?: boolean;
   readonly rerunsJobs?: boolean;
   readonly endSteps?: boolean;
@@ -188,9 +195,11 @@ async function prepare(
   const written = isPart
     ? { ...converted.spec, Services: converted.spec.Services.filter(isNew), Configs: [] }
     : converted.spec;
+  const mayMeanService = options.isArgument === true && running.length === 0;
   const facts = {
     stack,
     ...(!options.isNamed && (await mistakenStackFacts(resolved, options, Checkout, earlier))),
+    ...(mayMeanService && (await meantServiceFacts(context, resolved, options))),
     ...(await emptiedValueFacts(context, resolved, written, cluster)),
   };
   await guard(context, options, facts, { foresee: () => foreseen });

@@ -1,4 +1,4 @@
-/** Guards a deploy whose stack has its name only from the project's folder, and may be the wrong one. */
+/** Guards a deploy that may go to the wrong stack: one that a folder or a service has named. */
 
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve } from "node:path";
@@ -9,6 +9,11 @@ import type {
   StackResult,
 } from "../../../../shared/domain/api/stack.ts";
 import type { Facts } from "../../../api/project-rules.ts";
+import { listMembers } from "../../../api/stack-api.ts";
+import { CliError } from "../../../base/exit.ts";
+import type { CliContext } from "../../../context/context.ts";
+import { servicesCalled } from "../../../project/names/project-names.ts";
+import { readProject } from "../../../project/names/read-project-driver.ts";
 import { isOtherRepository } from "../../../project/read/git-driver.ts";
 import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
 import { hasLostItsFolder, otherFiles, type Project } from "./mistaken-stack.ts";
@@ -63,6 +68,26 @@ export async function mistakenStackFacts(
   const isDoubtful = isForeign || files !== undefined || namesakes.length > 0;
   if (!isDoubtful || (await resolved.namesItself())) return {};
   return { foreignDeployer: isForeign ? Repository : undefined, otherFiles: files, namesakes };
+}
+
+/** For a new stack that the argument has named: `docker compose up web` means one service. */
+export async function meantServiceFacts(
+  context: CliContext,
+  { project }: ResolvedProject,
+  { composeFile: file = [], envFile = [] }: ProjectOptions,
+): Promise<Facts> {
+  if (servicesCalled(project, project.name).length === 0 || file.includes("-")) return {};
+  const own = await readProject(context, { file, envFile }).catch((error: unknown) => {
+    // Compose reads some files only with a name, and those have no stack of their own.
+    if (!(error instanceof CliError) || context.signal.aborted) throw error;
+    return undefined;
+  });
+  if (own === undefined) return {};
+  const [service] = servicesCalled(own, project.name);
+  const deployed = await listMembers(context, "service", own.name);
+  return deployed.some(({ Spec }) => Spec.Name === service?.name)
+    ? { stackOfService: own.name }
+    : {};
 }
 
 function isLinkInto(folder: string, other: string): boolean {
