@@ -63,7 +63,7 @@ export const HOSTNAMES: Sequences = {
     },
   },
   "restored-name": {
-    title: "a host name is in no DNS, and goes with a backup to another volume, and with a move",
+    title: "a host name resolves, and goes with a backup to another volume, and with a move",
     async play(stage) {
       const place = join(stage.hosts.folder, "named-backups");
       mkdirSync(place);
@@ -92,7 +92,7 @@ export const HOSTNAMES: Sequences = {
       const name = await stage.exec("named_one", "hostname | tee /data/name");
       const resolves = (host) => stage.exec("named_two", `ping -c1 -W1 ${host} 2>&1 | head -n1`);
       assert.match(await resolves("mine"), /^PING/);
-      assert.match(await resolves(name), /bad address/);
+      assert.match(await resolves(name), /^PING/);
       await ok(stage.skep("volume", "backup", "named_one"));
       await ok(stage.skep("volume", "restore", "named_two", "--from", "named_one", "--yes"));
       const { host } = await stage.container("named_two");
