@@ -26,7 +26,7 @@ const PREFIX = /^[^_/]+_/;
 /** Twins have the same key. A database has no twin on a storage that is not the one of its data. */
 export function twinKeyOf(service: Described, storage?: Storage): string {
   const database = databaseServedBy(service.spec);
-  if (database === undefined) return JSON.stringify(withoutName(service));
+  if (database === undefined) return JSON.stringify(withoutName(service, storage));
   return storage && hasDataElsewhere(service, storage) ? service.id : database;
 }
 
@@ -49,7 +49,7 @@ export function databaseServedBy(spec: ServiceSpec): string | undefined {
 }
 
 /** Lists what tells a service's program what to do, and who reaches it. */
-function withoutName(service: Described): readonly unknown[] {
+function withoutName(service: Described, common: Storage | undefined): readonly unknown[] {
   const { spec } = service;
   const container = spec.TaskTemplate?.ContainerSpec ?? {};
   const { Command = [], Args = [], Env = [], Secrets = [], Configs = [] } = container;
@@ -60,10 +60,13 @@ function withoutName(service: Described): readonly unknown[] {
     stack === undefined
       ? name
       : name.replace(name.startsWith(`${stack}_`) ? `${stack}_` : PREFIX, "");
+  // A service outside the stack has the common volume under its full name.
+  const shown = ({ device, name }: Storage): string =>
+    device === undefined && name === common?.name ? "" : inStack(device ?? name);
   const lists = [
     Env,
-    storagesOf(service).flatMap(({ origin, target, device, name, subpath }) =>
-      origin === undefined ? `${target} ${inStack(device ?? name)}${subpath}` : [],
+    storagesOf(service).flatMap((one) =>
+      one.origin === undefined ? `${one.target} ${shown(one)}${one.subpath}` : [],
     ),
     Secrets.map(({ SecretName }) => inStack(SecretName)),
     Configs.map(({ ConfigName }) => inStack(ConfigName)),

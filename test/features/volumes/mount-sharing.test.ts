@@ -68,6 +68,14 @@ describe("a rename", () => {
     expect(refused).toMatch(refusal);
   });
 
+  test("is guarded if the old service is in no stack, and its volume has the stack's name", async () => {
+    const shop = await openShop();
+    await shop.cluster.create("db", app("db", ["shop_data:/db"]));
+    await shop.cluster.run();
+    const { refused } = await shop.up([app("pg", ["shop_data:/db"])], { guard: "refuse" });
+    expect(refused).toMatch(/differ only by their names/);
+  });
+
   test("of the stack is guarded if both write one volume", async () => {
     const shop = await openShop();
     await shop.cluster.create("old_db", app("db", ["data:/db"]));
