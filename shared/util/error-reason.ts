@@ -23,6 +23,7 @@ const VALUES = {
   /** A deploy was resolved without the present variables of its stack. */
   "stale-variables": [],
   "too-large": [],
+  "too-many-plans": [],
   /** A node must have the new image before the change can be checked, and is still pulling it. */
   "pull-under-way": [],
   /** A rule refuses the change, and no yes passes it. */

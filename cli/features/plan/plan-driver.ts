@@ -6,6 +6,7 @@ import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { findCommand, pathFolders } from "../../../shared/node/programs/find.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
+import { withPlan } from "../../api/with-plan.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -16,28 +17,21 @@ import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
 /** Docker's hint that tasks start in the background. */
 const DETACH_NOTICE = /--detach=false/;
 
-export async function planOf(
+export function planOf(
   context: CliContext,
   change: (socket: PlanSocket) => Promise<unknown>,
   { showValues = false }: ValuesOption = {},
 ): Promise<PlanReport> {
   const api = context.api();
   const { signal } = context;
-  const { ID } = await api.call("/skep/v1/plans", {
-    method: "POST",
-    signal,
-  });
-  try {
-    const socket = await openPlanSocket(api, ID);
+  return withPlan(api, signal, async (id) => {
+    const socket = await openPlanSocket(api, id);
     await change(socket).finally(() => socket.close());
-    return await api.call(`/skep/v1/plans/${ID}`, {
+    return await api.call(`/skep/v1/plans/${id}`, {
       query: showValues ? { values: true } : {},
       signal,
     });
-  } finally {
-    // The manager closes it after some minutes, too.
-    await api.call(`/skep/v1/plans/${ID}`, { method: "DELETE" }).catch(() => {});
-  }
+  });
 }
 
 export function planOfCommand(

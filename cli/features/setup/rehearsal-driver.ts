@@ -2,23 +2,20 @@
 
 import type { PlannedService } from "../../../shared/domain/api/plan-report.ts";
 import type { Prefix } from "../../api/node-calls.ts";
+import { withPlan } from "../../api/with-plan.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 
 /** @param change gets the prefix of the plan's paths */
-export async function inPlan<Result>(
+export function inPlan<Result>(
   api: ApiClient,
   signal: AbortSignal,
   change: (prefix: Prefix) => Promise<Result>,
 ): Promise<Result & { readonly services: readonly PlannedService[] }> {
-  const opened = await api.call("/skep/v1/plans", { method: "POST", signal });
-  const plan = `/skep/v1/plans/${opened.ID}` as const;
-  try {
+  return withPlan(api, signal, async (id) => {
+    const plan = `/skep/v1/plans/${id}` as const;
     const result = await change(`${plan}/docker`);
     const { Objects } = await api.call(plan, { signal });
     const services = Objects.filter((one): one is PlannedService => one.Kind === "service");
     return { ...result, services };
-  } finally {
-    // The manager closes it after some minutes, too.
-    await api.call(plan, { method: "DELETE" }).catch(() => {});
-  }
+  });
 }

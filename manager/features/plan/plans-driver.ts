@@ -202,7 +202,7 @@ export class PlanThreads implements Plans {
     const check = (who: string, count: number, most: number): void => {
       if (count < most) return;
       const message = `${who} ${most} open plans already: try again when one is done`;
-      throw new ClusterError("UNAVAILABLE", message);
+      throw new ClusterError("UNAVAILABLE", message, { reason: { kind: "too-many-plans" } });
     };
     check("this manager has", this.#open.size, MAX_OPEN);
     if (limitedId === undefined) return;
