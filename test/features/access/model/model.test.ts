@@ -37,6 +37,11 @@ test.each([
     /^joan\$ skep exec store_web +# on host-.$/m,
   ],
   [
+    "a login scales a service whose host it has lost",
+    "max share 2222 1.5, root revoke 2714 8, max scale 4963 8",
+    /^max\$ skep service scale -d store_eu_web=0$/m,
+  ],
+  [
     "nocopy is a change of a mount that only a colleague was granted",
     "root grant 6932 0.5, kim share 8170 0.5, joan mount 3085 8",
     /^joan\$ .*ops_data:\/shared:ro:nocopy.* # exit 1/m,

@@ -109,7 +109,9 @@ export function settingsOf(spec: ServiceSpec): string {
       VolumeOptions?.NoCopy ?? false,
     ])
     .sort();
-  const labels = [spec.Labels, Labels].map((all) => Object.entries(all ?? {}).sort());
+  // Skep derives this label, also when a service is scaled.
+  const { "io.skep.shared-home": _, ...chosen } = spec.Labels ?? {};
+  const labels = [chosen, Labels].map((all) => Object.entries(all ?? {}).sort());
   const ports = spec.EndpointSpec?.Ports?.map(({ PublishedPort }) => PublishedPort) ?? [];
   const constraints = spec.TaskTemplate?.Placement?.Constraints ?? [];
   return JSON.stringify([Image, Env, mounts, labels, filesIn(spec), ports, constraints]);
