@@ -81,17 +81,20 @@ function tiedVolumesOf(view: VolumeView, task: Task): readonly VolumeHome[] {
 /**
  * A plain folder without a home follows only those of the very same path, as after a rename.
  * A path inside another folder may be a share or a socket. A task that waits for a home of its own
- * follows none: it would wait for two nodes.
+ * follows none: it would wait for two nodes. Several replicas may each mean their own node's folder,
+ * so they follow only a home that their service has inherited.
  */
 function alike(view: VolumeView, task: Task): readonly string[] {
   const { serviceId, specVersion, slot } = task;
   const present = view.service(serviceId)?.spec ?? {};
   if (!view.waits(present)) return [];
-  const paths = plainFoldersOf(view.specOf(serviceId, specVersion) ?? {}, serviceId, slot)
-    .filter((volume) => needsHome(present, volume) && !view.homes.has(volume.name))
-    .map(({ name }) => shownName(name));
-  if (paths.length === 0 || waitsForOwnHome(view, task)) return [];
-  return [...view.homes.keys()].filter((name) => paths.includes(shownName(name))).sort();
+  const names = plainFoldersOf(view.specOf(serviceId, specVersion) ?? {}, serviceId, slot)
+    .filter(({ name }) => !view.homes.has(name))
+    .flatMap((volume) => {
+      const homes = needsHome(present, volume) ? view.homes.keys() : view.inherited.of(present);
+      return [...homes].filter((name) => shownName(name) === shownName(volume.name));
+    });
+  return names.length === 0 || waitsForOwnHome(view, task) ? [] : names.sort();
 }
 
 function waitsForOwnHome(view: VolumeView, task: Task): boolean {

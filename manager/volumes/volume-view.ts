@@ -36,6 +36,7 @@ import type { Change, NamedTable, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";
 import { AwaitingServices } from "./mounts/awaiting.ts";
+import { InheritedFolders } from "./mounts/inherited-folders.ts";
 import { keeperSlotOf } from "./mounts/splits.ts";
 import {
   clusterWaits,
@@ -71,6 +72,7 @@ export class VolumeView implements VolumeRecords {
   readonly touched: Set<string> = new Set();
   readonly followers: Followers = new Followers();
   readonly awaiting: AwaitingServices = new AwaitingServices();
+  readonly inherited: InheritedFolders = new InheritedFolders();
   /** Rises with each change of a home, a move, a copy, a service or the cluster's policy. */
   revision = 0;
   restored: Cluster["restored"];
@@ -117,7 +119,10 @@ export class VolumeView implements VolumeRecords {
     tx.each("volumeHome", (home) => this.#putHome(home.id, home));
     tx.each("volumeMove", (move) => this.#putMove(move));
     tx.each("volumeCopy", (copy) => this.#putCopy(copy, copy));
-    tx.each("mountRecord", (record) => this.awaiting.put(record, record));
+    tx.each("mountRecord", (record) => {
+      this.awaiting.put(record, record);
+      this.inherited.put(record, record);
+    });
     tx.each("volumeBackup", (record) => this.backups.set(record.id, record));
     for (const id of this.#specs.keys()) {
       for (const task of tx.by("task", "service", id)) this.putTask(task);
@@ -168,6 +173,7 @@ export class VolumeView implements VolumeRecords {
         break;
       case "mountRecord":
         this.awaiting.put(after ?? before, after);
+        this.inherited.put(after ?? before, after);
         break;
       case "cluster":
         this.#putPolicy(after?.waitsForVolumes === true);

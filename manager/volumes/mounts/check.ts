@@ -67,7 +67,7 @@ function checkService(
   const added = addedWriters(scene, change);
   const remarked = [
     ...added.verdicts,
-    ...replicaWriters(scene, change),
+    ...replicaWriters(scene, change, earlier),
     ...left.verdicts,
     ...split.verdicts,
   ];

@@ -2,6 +2,8 @@
 
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import { sharesData, storagesOf, writtenBy } from "../../../shared/domain/volumes/storage.ts";
@@ -9,6 +11,8 @@ import { cached } from "../../../shared/util/cached.ts";
 import { mountersNear } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasRun } from "../home.ts";
+import { clusterWaits, waitsForHome } from "../policy.ts";
+import { isInheritedFolder } from "./inherited-folders.ts";
 import {
   finds,
   hasOwnData,
@@ -16,9 +20,12 @@ import {
   impliedRecords,
   mayKnow,
   ownRecords,
+  reaches,
+  usedHomeOf,
+  withId,
 } from "./records.ts";
-import { type MountChange, replacedIn, type Scene } from "./scene.ts";
-import { programIn, programOf } from "./twins.ts";
+import { type MountChange, type MountRequest, replacedIn, type Scene } from "./scene.ts";
+import { programIn, programOf, stackOf, twinKeyOf } from "./twins.ts";
 
 /** The services that the request removes, or that its files no longer define. */
 interface Replaced {
@@ -36,7 +43,9 @@ interface StackRecords {
 }
 
 /** Returns a function for each change of one request. It reads a stack's records only once. */
-export function earlierRecordsIn(scene: Scene): (change: MountChange) => readonly MountRecord[] {
+export function earlierRecordsIn(
+  scene: MountRequest & Pick<Scene, "tx">,
+): (change: MountChange) => readonly MountRecord[] {
   const { tx } = scene;
   const services = replacedIn(scene);
   const replaced: Replaced = {
@@ -84,7 +93,31 @@ function recordsOfNew(
   );
   const own = [...all.filter(({ service }) => service === Name), ...written];
   const gone = all.filter((record) => ownerless.has(record) && !own.includes(record));
-  return [...own, ...inherited({ tx, heir, own, gone, replaced })];
+  const ofGone = inherited({ tx, heir, own, gone, replaced });
+  return [...own, ...ofGone, ...foldersOfTwins(tx, heir, replaced)];
+}
+
+/**
+ * A renamed service may start beside its old self. Several replicas get no home of their own for a
+ * plain folder, so they need a record to follow the old one's (inherited-folders.ts).
+ */
+function foldersOfTwins(tx: ReadTx, heir: Service, replaced: Replaced): readonly MountRecord[] {
+  const { spec } = heir;
+  const mustSpread = isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas;
+  if (hasOneTask(spec) || mustSpread || !waitsForHome(spec, clusterWaits(tx))) return [];
+  const isTwin = (other: Service): boolean =>
+    stackOf(other.spec) === stackOf(spec) && twinKeyOf(other) === twinKeyOf(heir);
+  return writtenBy(heir)
+    .filter(({ local }) => local?.folder?.isPlain)
+    .flatMap((storage) =>
+      mountersNear(tx, storage)
+        .filter((other) => other.id !== heir.id && !replaced.ids.has(other.id) && isTwin(other))
+        .flatMap((twin) => [...ownRecords(tx, twin), ...impliedRecords(tx, twin)])
+        .filter((record) => record.target === storage.target && mayKnow(heir, record)),
+    )
+    .filter((record) => isInheritedFolder(record, spec.Name) && usedHomeOf(tx, record))
+    .filter((record) => reaches(tx, heir, record))
+    .map((record) => withId({ ...record, service: spec.Name ?? "" }));
 }
 
 /** How the record of a service that is gone relates to a path that a new service writes. */

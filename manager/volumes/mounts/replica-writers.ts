@@ -1,7 +1,7 @@
 /** Refuses several replicas as the writers of data that had one, unless the program allows that. */
 
 import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
-import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { hasOneTask, mostTasks } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -15,7 +15,15 @@ import { isOnEveryNode, isTiedVolume } from "../home.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow, clusterWaits, waitsForHome } from "../policy.ts";
 import { tieFactsOf, trackedVolumesOf } from "../ties.ts";
-import { hasOwnData, hasSeveralWriters, newRecord, ownRecords, usedHomeOf } from "./records.ts";
+import { isInheritedFolder } from "./inherited-folders.ts";
+import {
+  hasOwnData,
+  hasSeveralWriters,
+  newRecord,
+  ownRecords,
+  reaches,
+  usedHomeOf,
+} from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
 import { maySplit } from "./splits.ts";
 import { databaseServedBy } from "./twins.ts";
@@ -27,6 +35,8 @@ interface CommonData {
   readonly home: VolumeHome | undefined;
   /** With `skep.volume=anywhere`, each replica would write its node's folder. */
   readonly isPlainFolder?: boolean;
+  /** Set if the home is that of the service's former name. */
+  readonly inherited?: MountRecord;
 }
 
 /** Returns the home at which a task has written a named volume. */
@@ -62,16 +72,24 @@ export function hadOneWriter(
   return earlier.length + records.length > 0 || (home !== undefined && !isInStack(spec));
 }
 
-export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[] {
+export function replicaWriters(
+  scene: Scene,
+  change: MountChange,
+  earlier: readonly MountRecord[],
+): MountVerdict[] {
   const { tx, contentOf } = scene;
   const { before, after } = change;
   const { spec } = after;
   if (isPerNode(spec) || hasOneTask(spec) || allowsSeveralWriters(spec)) return [];
   const service = spec.Name ?? "";
   return writtenBy(after).flatMap((place): MountVerdict | never[] => {
-    const data = commonDataAt(tx, after, place);
-    if (!data || !hadOneWriter(tx, before, after, place, data.home)) return [];
-    const { home, isPlainFolder } = data;
+    const data = commonDataAt(tx, after, place, earlier);
+    if (data === undefined) return [];
+    const { home, isPlainFolder, inherited } = data;
+    const hadOne = inherited
+      ? inherited.writers !== "several" && !(before && hasSeveralWriters(before.spec))
+      : hadOneWriter(tx, before, after, place, home);
+    if (!hadOne) return [];
     const name = home?.id ?? place.name;
     // The state keeps the look to the storage itself.
     const content = contentOf(after, newRecord(after, { ...place, name }, { state: "split" }));
@@ -94,7 +112,12 @@ export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[
   });
 }
 
-function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData | undefined {
+function commonDataAt(
+  tx: ReadTx,
+  service: Service,
+  place: Storage,
+  earlier: readonly MountRecord[],
+): CommonData | undefined {
   const { spec } = service;
   const { local, name, device } = place;
   if (local?.perSlot || device?.includes("{{")) return undefined;
@@ -105,11 +128,11 @@ function commonDataAt(tx: ReadTx, service: Service, place: Storage): CommonData 
   // Such a record says that the service had several replicas before it was scaled down.
   if (ownRecords(tx, service).some(({ state }) => state === "spread" || state === "split"))
     return undefined;
+  const isApart = spec.TaskTemplate?.Placement?.MaxReplicas === 1;
   const folder = followedFolder(tx, service, place);
-  if (folder !== undefined) {
-    const isApart = spec.TaskTemplate?.Placement?.MaxReplicas === 1;
-    return isApart && maySplit(tx, service, place) ? undefined : folder;
-  }
+  if (folder !== undefined) return isApart && maySplit(tx, service, place) ? undefined : folder;
+  const inherited = isApart ? undefined : inheritedFolder(tx, service, place, earlier);
+  if (inherited !== undefined) return inherited;
   // A share is there to be written from several nodes, so only a known database is refused.
   const isScratch = !mayTie(spec, device ?? name, service.files !== undefined);
   return databaseServedBy(spec) && !isScratch ? { home: undefined } : undefined;
@@ -123,4 +146,22 @@ function followedFolder(tx: ReadTx, service: Service, { device }: Storage): Comm
   const home = volume && usedHomeOf(tx, volume);
   if (home === undefined || isOnEveryNode(home)) return undefined;
   return { home, isPlainFolder: volume?.folder?.isPlain === true };
+}
+
+/** The replicas of a renamed service follow the home that the folder had under the former name. */
+function inheritedFolder(
+  tx: ReadTx,
+  service: Service,
+  { device, local }: Storage,
+  earlier: readonly MountRecord[],
+): CommonData | undefined {
+  const inherited = earlier.find(
+    (one) =>
+      isInheritedFolder(one, service.spec.Name) &&
+      one.device === device &&
+      reaches(tx, service, one),
+  );
+  const home = inherited && usedHomeOf(tx, inherited);
+  if (!inherited || !home || isOnEveryNode(home)) return undefined;
+  return { home, isPlainFolder: local?.folder?.isPlain === true, inherited };
 }
