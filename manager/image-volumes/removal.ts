@@ -1,10 +1,11 @@
-/** Notes the volumes of a removed service, and gives them to the next service of its name. */
+/** Notes the volumes of a removed service, and passes them on to the service that takes its place. */
 
 import { runOf } from "../../shared/domain/labels/run-label.ts";
-import { isInStack } from "../../shared/domain/labels/service-labels.ts";
-import type { MountRecord, Service } from "../../shared/domain/objects.ts";
+import { isInStack, STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import type { MountRecord, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { isOnNode } from "../../shared/domain/task-state.ts";
 import {
   covers,
   firstNameOf,
@@ -20,8 +21,11 @@ import { isPreviewOwner } from "../store/previews.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { binds } from "../volumes/home.ts";
 import { inFirstSlot, mountAt, usualNameOf, withLastingMount } from "../volumes/lasting-mounts.ts";
-import { hasOwnData, impliedRecords, writeRecords } from "../volumes/mounts/records.ts";
+import { earlierRecordsIn } from "../volumes/mounts/earlier.ts";
+import { hasOwnData, impliedRecords, withId, writeRecords } from "../volumes/mounts/records.ts";
 import { programOf } from "../volumes/mounts/twins.ts";
+
+const REMOVAL_TIME_LEVEL = 8;
 
 /** A deploy that has read the image finds a volume by its usual name, and other clients by its record. */
 export function noteLastingVolumes(tx: WriteTx, service: Service): void {
@@ -37,6 +41,36 @@ export function noteLastingVolumes(tx: WriteTx, service: Service): void {
     } else if (before !== undefined) tx.update("lastingVolume", { ...before, name });
     else tx.create("lastingVolume", { id, meta: newMeta(), name });
   }
+}
+
+/** The time tells a successor from a service that has run beside the removed one. */
+export function noteRemovalInTasks(tx: WriteTx, { id, spec }: Service): void {
+  if (tx.level < REMOVAL_TIME_LEVEL || !isInStack(spec) || !keepsImageVolumes(spec)) return;
+  for (const task of tx.by("task", "service", id).filter(isOnNode))
+    tx.update("task", { ...task, serviceRemovedMs: task.serviceRemovedMs ?? tx.nowMs });
+}
+
+/**
+ * For the volumes that a removed service's task has written as it stopped. A renamed service that
+ * was created meanwhile would have been refused for them, so it now has left them.
+ */
+export function noteLeftBySuccessors(
+  tx: WriteTx,
+  { serviceRemovedMs }: Task,
+  removed: Service,
+  volumes: readonly string[],
+): void {
+  if (serviceRemovedMs === undefined) return;
+  const earlierOf = earlierRecordsIn({ tx, changes: [] });
+  const left = [...tx.all("service")]
+    .filter(({ spec }) => spec.Labels?.[STACK_LABEL] === removed.spec.Labels?.[STACK_LABEL])
+    .filter((service) => service.meta.createdMs >= serviceRemovedMs && hasOwnData(service))
+    .flatMap((after) =>
+      earlierOf({ before: undefined, after })
+        .filter(({ name }) => volumes.includes(name))
+        .map((record) => withId({ ...record, state: "left", service: after.spec.Name ?? "" })),
+    );
+  writeRecords(tx, [], left);
 }
 
 /** Outside a stack, people use a name again for something else. */

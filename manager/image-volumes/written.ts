@@ -27,7 +27,7 @@ import { VOLUME_LABEL } from "../volumes/labels.ts";
 import { hasOwnData, newRecord, ownRecords, writeRecords } from "../volumes/mounts/records.ts";
 import { clusterWaits } from "../volumes/policy.ts";
 import { adoptInPlace, claimHomes, type Found, specOfTask, withFound } from "./adopt.ts";
-import { isHeir, noteLastingVolumes } from "./removal.ts";
+import { isHeir, noteLastingVolumes, noteLeftBySuccessors } from "./removal.ts";
 
 const UNKEPT_PATHS_LEVEL = 8;
 
@@ -56,6 +56,8 @@ export function keepWritten(tx: WriteTx, taskId: TaskId, written: VolumesByPath)
   if (tx.get("service", service.id) === undefined) {
     claimHomes(tx, task, open);
     noteLastingVolumes(tx, next);
+    const names = open.map(([, name]) => name);
+    noteLeftBySuccessors(tx, task, service, names);
     return;
   }
   if (open.length > 0) adoptInPlace(tx, service, task, open);

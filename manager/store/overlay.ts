@@ -56,8 +56,8 @@ interface Savepoint {
 }
 
 export class OverlayTx implements WriteTx {
+  readonly nowMs: number;
   readonly #base: State;
-  readonly #nowMs: number;
   readonly #nextPendingVersion: () => number;
   readonly #layers: Readonly<Record<TableName, Layer>>;
   readonly #entry: EntryDraft;
@@ -77,7 +77,7 @@ export class OverlayTx implements WriteTx {
     this.#level = base.level;
     this.#base = base;
     this.#entry = entry;
-    this.#nowMs = nowMs;
+    this.nowMs = nowMs;
     this.#nextPendingVersion = nextPendingVersion;
     this.#layers = Object.fromEntries(
       TABLE_NAMES.map((name) => [name, { written: new Map(), indexes: undefined, added: 0 }]),
@@ -193,7 +193,7 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, object.id as IdOf<T>) !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
-    const created = withMeta<T>(table, object, this.#meta(this.#nowMs));
+    const created = withMeta<T>(table, object, this.#meta(this.nowMs));
     this.#entry.add({ create: encodeStoreObject(table, this.#admit(table, undefined, created)) });
     this.#write(table, object.id, created, 1);
   }
@@ -246,7 +246,7 @@ export class OverlayTx implements WriteTx {
   }
 
   #meta(createdMs: number): Meta {
-    return { versionIndex: this.#nextPendingVersion(), createdMs, updatedMs: this.#nowMs };
+    return { versionIndex: this.#nextPendingVersion(), createdMs, updatedMs: this.nowMs };
   }
 
   #write(table: TableName, id: string, written: AnyObject | null, added: -1 | 0 | 1): void {

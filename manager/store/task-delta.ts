@@ -45,6 +45,7 @@ function sameButForHotFields(before: Task, after: Task): boolean {
     before.serviceName === after.serviceName &&
     before.hostname === after.hostname &&
     before.unkeptPaths === after.unkeptPaths &&
+    before.serviceRemovedMs === after.serviceRemovedMs &&
     before.slot === after.slot &&
     before.specVersion === after.specVersion &&
     before.networks === after.networks &&
@@ -82,6 +83,7 @@ type Cold =
   | "hasPassed"
   | "hostname"
   | "unkeptPaths"
+  | "serviceRemovedMs"
   | "volumes";
 type EveryFieldHasASide = Exclude<keyof Task, Hot | Cold> extends never ? true : never;
 true satisfies EveryFieldHasASide;

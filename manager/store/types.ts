@@ -159,6 +159,8 @@ export type FrozenTx = Pick<ReadTx, "get" | "all" | "level">;
 
 /** `create` and `update` throw FAILED_PRECONDITION for a feature above the cluster's level. */
 export interface WriteTx extends ReadTx {
+  /** The time that this write puts into the meta of its objects. */
+  readonly nowMs: Instant;
   /** Throws ALREADY_EXISTS for a known id, and fills in the object's meta. */
   create<T extends TableName>(table: T, object: Tables[T]): void;
   /** Throws UNKNOWN "update out of sequence" unless `object.meta` has the stored version. */

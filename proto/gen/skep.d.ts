@@ -1840,6 +1840,8 @@ export namespace skep {
 
             unkeptPaths: string[];
 
+            serviceRemovedMs: number;
+
             static encode(message: skep.v1.Task.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Task & skep.v1.Task.$Shape;
@@ -1894,6 +1896,8 @@ export namespace skep {
                 hostname?: (string|null);
 
                 unkeptPaths?: (string[]|null);
+
+                serviceRemovedMs?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -5537,6 +5537,8 @@ export const skep = $root.skep = (() => {
 
             Task.prototype.unkeptPaths = $util.emptyArray;
 
+            Task.prototype.serviceRemovedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             Task.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -5593,6 +5595,8 @@ export const skep = $root.skep = (() => {
                 if (message.unkeptPaths != null && message.unkeptPaths.length)
                     for (let i = 0; i < message.unkeptPaths.length; ++i)
                         writer.uint32(/* id 52, wireType 2 =*/418).string(message.unkeptPaths[i]);
+                if (message.serviceRemovedMs != null && $Object.hasOwnProperty.call(message, "serviceRemovedMs") && (typeof message.serviceRemovedMs === "object" ? message.serviceRemovedMs.low || message.serviceRemovedMs.high : message.serviceRemovedMs !== 0))
+                    writer.uint32(/* id 53, wireType 0 =*/424).int64(message.serviceRemovedMs);
                 if (message.runsAgain != null && $Object.hasOwnProperty.call(message, "runsAgain") && message.runsAgain !== false)
                     writer.uint32(/* id 75, wireType 0 =*/600).bool(message.runsAgain);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5827,6 +5831,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.unkeptPaths && message.unkeptPaths.length))
                                 message.unkeptPaths = [];
                             message.unkeptPaths.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 53: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.serviceRemovedMs = value;
+                            else
+                                delete message.serviceRemovedMs;
                             continue;
                         }
                     }

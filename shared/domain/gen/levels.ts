@@ -15,6 +15,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   task: [
     {"name":"the field Task.hostname","level":8,"path":["hostname"]},
     {"name":"the field Task.unkeptPaths","level":8,"path":["unkeptPaths"]},
+    {"name":"the field Task.serviceRemovedMs","level":8,"path":["serviceRemovedMs"]},
   ],
   cluster: [
     {"name":"the field Cluster.claims","level":8,"path":["claims"]},

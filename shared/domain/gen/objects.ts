@@ -265,6 +265,8 @@ export interface Task {
   readonly hostname?: string;
   /** it has written anonymous volumes that end with it */
   readonly unkeptPaths?: readonly string[];
+  /** set if it may yet leave data to a successor */
+  readonly serviceRemovedMs?: Instant;
 }
 
 export function encodeTask(value: Task): skep.v1.Task.$Properties {
@@ -293,6 +295,7 @@ export function encodeTask(value: Task): skep.v1.Task.$Properties {
   if (value.hasPassed !== undefined) wire.hasPassed = value.hasPassed;
   if (value.hostname !== undefined) wire.hostname = value.hostname;
   if (value.unkeptPaths !== undefined) wire.unkeptPaths = value.unkeptPaths.slice();
+  if (value.serviceRemovedMs !== undefined) wire.serviceRemovedMs = value.serviceRemovedMs;
   return wire;
 }
 
@@ -321,6 +324,7 @@ export function decodeTask(wire: skep.v1.Task.$Properties): Task {
   if (wire.hasPassed) value.hasPassed = wire.hasPassed;
   if (wire.hostname) value.hostname = wire.hostname;
   if (wire.unkeptPaths?.length) value.unkeptPaths = decodeList(wire.unkeptPaths);
+  if (wire.serviceRemovedMs) value.serviceRemovedMs = wire.serviceRemovedMs;
   return value;
 }
 
@@ -350,6 +354,7 @@ export function copyTask(value: Task): Draft<Task> {
   if (value.hasPassed !== undefined) copy.hasPassed = value.hasPassed;
   if (value.hostname !== undefined) copy.hostname = value.hostname;
   if (value.unkeptPaths !== undefined) copy.unkeptPaths = value.unkeptPaths;
+  if (value.serviceRemovedMs !== undefined) copy.serviceRemovedMs = value.serviceRemovedMs;
   return copy;
 }
 

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { exposedVolumes } from "../../../manager/features/backup-places/exposed.ts";
 import { imageVolumeNotices } from "../../../manager/features/image-volumes/notices.ts";
 import { keepWritten } from "../../../manager/image-volumes/written.ts";
+import { leftDataOf } from "../../../manager/volumes/mounts/separated.ts";
 import { MAX_PATHS } from "../../../shared/domain/volumes/image-volumes.ts";
 import { DataCluster } from "../volumes/data-model/data-cluster.ts";
 import { Terminal } from "../volumes/data-model/terminal.ts";
@@ -186,6 +187,27 @@ describe("a single replica that has written its anonymous volume", () => {
     await remove();
     await send("/services/create", db({ Labels, Name: "web", Image: "nginx" }));
     await expect(send("/services/create", db({ Labels, Name: "pg" }))).rejects.toThrow("/data");
+  });
+
+  test("as it is renamed is a problem of its successor, and of no other service", async () => {
+    const Labels = { "com.docker.stack.namespace": "shop" };
+    const { cluster, containers, send, writeAtStop } = await running(db({ Labels }));
+    const [old] = containers();
+    writeAtStop(old);
+    await send("/services/create", db({ Labels, Name: "second", Env: ["ROLE=second"] }));
+    const stopped = Promise.withResolvers();
+    const { stop } = old.host.machine;
+    old.host.machine.stop = (id) => stopped.promise.then(() => stop(id));
+    const { api } = new Terminal(cluster);
+    await cluster.during(api.call("/services/db", { method: "DELETE" }));
+    for (const body of [db({ Labels, Name: "pg" }), db({ Labels, Name: "web", Image: "nginx" })])
+      await cluster.during(api.call("/services/create", { method: "POST", body }));
+    stopped.resolve();
+    await cluster.run(20);
+    const left = cluster.store.view((tx) =>
+      [...tx.all("service")].flatMap((service) => leftDataOf(tx, service)),
+    );
+    expect(left).toMatchObject([{ service: "pg", target: "/data", name: old.volume }]);
   });
 
   test("is refused a mount that would leave the data", async () => {

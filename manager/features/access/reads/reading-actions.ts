@@ -59,7 +59,8 @@ export function isReading({ call, name }: ClientWrite): boolean {
 export function answerReading<R>(tx: WriteTx, asked: ClientWrite, act: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
   if (rights === undefined) return act(tx);
-  const answerOn = (view: ReadTx): object => (act(readOnly(view)) as { answer: object }).answer;
+  const answerOn = (view: ReadTx): object =>
+    (act(readOnly(view, tx.nowMs)) as { answer: object }).answer;
   const given = { rights, subject: asked.subject, whole: tx, visible: visibleTo(tx, rights) };
   const answer = rights.seesAll
     ? answerOn(tx)
@@ -67,12 +68,13 @@ export function answerReading<R>(tx: WriteTx, asked: ClientWrite, act: (tx: Writ
   return { answer } as R;
 }
 
-function readOnly(tx: ReadTx): WriteTx {
+function readOnly(tx: ReadTx, nowMs: number): WriteTx {
   const refuse = (): never => {
     throw new ClusterError("PERMISSION_DENIED", "this action may only read");
   };
   return {
     index: tx.index,
+    nowMs,
     level: tx.level,
     get: (table, id) => tx.get(table, id),
     all: (table) => tx.all(table),

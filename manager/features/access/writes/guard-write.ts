@@ -194,6 +194,7 @@ function guarded(
   };
   return {
     index: tx.index,
+    nowMs: tx.nowMs,
     get level() {
       return tx.level;
     },
