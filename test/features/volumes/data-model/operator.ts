@@ -81,8 +81,13 @@ export class Operator {
   /** Runs after the pause of each step that took effect. */
   async afterStep(_isCalm: boolean): Promise<void> {}
 
-  /** Removes the real files of the sequence. */
-  close(): void {}
+  /**
+   * Ends the leader's duties, and removes the real files of the sequence. Until its `signal` aborts,
+   * Node holds a listener that has this option, and the whole cluster with it.
+   */
+  close(): void {
+    this.cluster.stop();
+  }
 
   static async start(setup: Setup): Promise<Operator> {
     const cluster = await DataCluster.start();

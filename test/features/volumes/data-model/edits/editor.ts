@@ -315,6 +315,7 @@ export class Editor extends Operator {
   }
 
   override close(): void {
+    super.close();
     this.#checkouts.remove();
   }
 }
