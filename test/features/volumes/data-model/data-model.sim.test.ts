@@ -126,6 +126,9 @@ test.each([
   "up-image: stop, run away 0 1.5, rename-service",
   "docker-image: rename-service c 1",
   "docker-volume: rename-service",
+  // A rename by a client that means another storage by the same line of the file.
+  "up-laptop: client home 11, rename-service away 10",
+  "up-folder: checkout, client home 11, rename-service away 10",
 ])("the last step of %s is refused, and leaves no problem", async (text) => {
   expect(await playProject(text)).toEqual({ refusals: 1, problems: [] });
 });
@@ -138,6 +141,8 @@ test.each([
   "up-after-compose: use b, up",
   "docker-volume: rename-service home 1, up",
   "docker-path: rename-service home 1, up",
+  "up-path: shared, client away 7, replicas, rename-service away 1",
+  "docker-path: shared, replicas, rename-service away 0, up, update",
   "docker-path: off home 0 30, up, on",
   "docker-image: crash, update, off home 0 30, up, on",
   "service-image: crash, down, up, client, up",
@@ -182,6 +187,9 @@ test.each([
   // Empty volumes, and one that the old task fills as it ends.
   ["edit-volumes: rename-everywhere, add-mount, roll-back", "harmless harmless harmless"],
   ["edit-volumes: with-last-write, with-new-leader, other-source a 2", "harmful"],
+  // A renamed service's old task fills its image's VOLUME after the successor was created.
+  ["edit-service: with-last-write, rename-and-prune b 3", "harmful"],
+  ["edit-service: with-last-write, answer a 1, rename-and-prune b 3", "harmful"],
   // An image's VOLUME.
   ["edit-volumes: second-replica a 1, write a 3, second-replica a 1", "harmless harmless harmful"],
   // The 1 in shop_uploads1 is no slot, so the data in shop_uploads2 are not its own.

@@ -86,7 +86,7 @@ async function sendEach(operator: Operator, request: Deploy): Promise<Outcome> {
 }
 
 /** Returns what the docker CLI makes of a service of a stack file. */
-function specOf(definition: ComposeService, folder: string): ServiceSpec {
+export function specOf(definition: ComposeService, folder: string): ServiceSpec {
   const { service, image, mounts, replicas, labels } = definition;
   const toMount = (mount: ComposeMount): Mount => ({
     ...(isNamed(mount)

@@ -10,7 +10,7 @@ import type { Outcome } from "../terminal.ts";
 import { Whereabouts } from "../whereabouts.ts";
 import { Application } from "./application.ts";
 import { type Checkout, Checkouts } from "./checkouts.ts";
-import { type Client, type Deploy, deploy, sendsWholeStack, waysAhead } from "./clients.ts";
+import { type Client, type Deploy, deploy, sendsWholeStack, specOf, waysAhead } from "./clients.ts";
 import {
   type ComposeFile,
   SERVICE_KEYS,
@@ -127,10 +127,18 @@ export class Developer extends Operator {
     return [this.#source];
   }
 
-  /** True if the file mounts the storage that its program writes, so a renamed service has it too. */
-  get sharesStorage(): boolean {
-    const { source, target, image } = this.file;
-    return source !== "" && volumesOfImage(image).every((path) => path === target);
+  /**
+   * True if a client that sends single services gives a renamed one the storage that its program
+   * writes. `./data` may have been deployed as a volume, or from another checkout.
+   */
+  async sharesStorage(): Promise<boolean> {
+    const { target, image } = this.file;
+    const [sent] = mountsOf(specOf(serviceIn(this.file), this.checkouts.folderOf(this.checkout)));
+    if (sent === undefined || volumesOfImage(image).some((path) => path !== target)) return false;
+    const services = await this.services();
+    return services.every(({ Spec }) =>
+      mountsOf(Spec).some(({ Source }) => Source === sent.Source),
+    );
   }
 
   override homeOf(): Host | undefined {
@@ -266,6 +274,7 @@ export class Developer extends Operator {
   }
 
   override close(): void {
+    super.close();
     this.checkouts.remove();
   }
 }

@@ -26,10 +26,10 @@ export const PROJECT_ACTIONS = {
     operator.isDeployed = false;
     operator.note(`the next deploys use ${CLIENTS[operator.client]}`);
   },
-  "rename-service": ({ operator, pick }) => {
+  "rename-service": async ({ operator, pick }) => {
     const service = pick(without(SERVICE_KEYS, operator.file.service));
     // Beside its old self, such a client's service with other storage is simply a second one.
-    const isSecond = !sendsWholeStack(operator.client) && !operator.sharesStorage;
+    const isSecond = !sendsWholeStack(operator.client) && !(await operator.sharesStorage());
     return operator.up({ service }, isSecond ? { prune: true } : pick([{}, { prune: true }]));
   },
   "rename-source": ({ operator }) => {
