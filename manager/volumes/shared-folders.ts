@@ -8,7 +8,7 @@ import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
-import { binds, isOnEveryNode, isTiedVolume } from "./home.ts";
+import { binds, hasRun, isAt, isOnEveryNode, isTiedVolume } from "./home.ts";
 import { needsHome, waitsForHome } from "./policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "./ties.ts";
 import type { VolumeView } from "./volume-view.ts";
@@ -91,10 +91,20 @@ function alike(view: VolumeView, task: Task): readonly string[] {
   const names = plainFoldersOf(view.specOf(serviceId, specVersion) ?? {}, serviceId, slot)
     .filter(({ name }) => !view.homes.has(name))
     .flatMap((volume) => {
-      const homes = needsHome(present, volume) ? view.homes.keys() : view.inherited.of(present);
-      return [...homes].filter((name) => shownName(name) === shownName(volume.name));
+      const homes = needsHome(present, volume)
+        ? [...view.homes.keys()]
+        : view.inherited.of(present).filter((name) => !hasSpread(view, volume.name, name));
+      return homes.filter((name) => shownName(name) === shownName(volume.name));
     });
   return names.length === 0 || waitsForOwnHome(view, task) ? [] : names.sort();
+}
+
+/** For 0.7.0: it spread a renamed service's replicas, which then wrote their own nodes' folders. */
+function hasSpread(view: VolumeView, folder: string, inherited: string): boolean {
+  const home = view.homes.get(inherited);
+  const isAway = ({ nodeId }: Task): boolean =>
+    !!home && !!view.nodeOf(nodeId) && !isAt(home, nodeId, view.nodeOf);
+  return view.usesOf(folder).some(({ task }) => hasRun(task) && isAway(task));
 }
 
 function waitsForOwnHome(view: VolumeView, task: Task): boolean {

@@ -45,7 +45,7 @@ export type CopyFate = "delete" | "set-aside";
  * - `left`: the service went on without them, and nobody has accepted that.
  * - `unseen`: the volume began while nodes were away, which may have one of its name.
  * - `split`: the operator has accepted that only some of the service's tasks have them.
- * - `spread`: each node has always had its own, and the service is scaled to one replica or none.
+ * - `spread`: each node has always had its own, and the service has one replica or none left.
  * - `forgotten`: the operator has given the volume up, although a node may still have it.
  * - `released`: the operator has accepted that the service's next change leaves these data.
  * - `awaiting`: 0.7.0 has accepted the service to wait while an older twin in its stack writes them.

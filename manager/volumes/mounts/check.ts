@@ -3,13 +3,19 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord } from "../../../shared/domain/objects.ts";
 import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
-import { type Storage, sharesData, storagesOf } from "../../../shared/domain/volumes/storage.ts";
+import {
+  type Place,
+  type Storage,
+  sharesData,
+  storagesOf,
+} from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { allowsSeveralWriters, needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
 import { addedWriters } from "./added-writers.ts";
 import { earlierRecordsIn } from "./earlier.ts";
+import { storagesByHome } from "./inherited-folders.ts";
 import { checkLeaving } from "./left.ts";
 import { NO_LISTS, VOLUME_LISTS } from "./lists.ts";
 import { contentFrom, lookInto, looksFor } from "./looks.ts";
@@ -114,9 +120,10 @@ function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountR
     return { verdicts: [{ service, place: first, outcome: "splits", remark }], records: [] };
   }
   const known = earlier.filter(({ state }) => state === "split" || state === "spread");
-  const all = storagesOf(after).map((place) => {
-    const record = known.find(({ name }) => name === place.name);
-    return checkSplit(scene, change, place, record);
+  const had = before ? storagesByHome(scene.tx, before, earlier) : [];
+  const all = storagesByHome(scene.tx, after, earlier).map((place) => {
+    const isSame = ({ name }: Place): boolean => name === place.name;
+    return checkSplit(scene, change, place, had.find(isSame), known.find(isSame));
   });
   return {
     verdicts: all.flatMap(({ verdicts = [] }) => verdicts),
@@ -124,14 +131,15 @@ function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountR
   };
 }
 
+/** @param old the same storage in the previous spec */
 function checkSplit(
   { tx, accepts, contentOf }: Scene,
   { before, after }: MountChange,
   place: Storage,
+  old: Storage | undefined,
   known: MountRecord | undefined,
 ): Partial<Findings> {
   const home = usedHomeOf(tx, place);
-  const old = before && storagesOf(before).find(({ name }) => name === place.name);
   const neededNoHome =
     !!before && !!old?.local && !hasOneTask(before.spec) && !needsHome(before.spec, old.local);
   const step = decideSplit({

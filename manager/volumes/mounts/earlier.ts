@@ -3,7 +3,6 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
-import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import { sharesData, storagesOf, writtenBy } from "../../../shared/domain/volumes/storage.ts";
@@ -92,7 +91,12 @@ function recordsOfNew(
     (one) => one.service !== Name && one.writer === Name && finds(heir, one),
   );
   const own = [...all.filter(({ service }) => service === Name), ...written];
-  const gone = all.filter((record) => ownerless.has(record) && !own.includes(record));
+  const wasSpreadBeside = (record: MountRecord): boolean =>
+    isInheritedFolder(record, Name) &&
+    own.some(({ state, device }) => state === "spread" && device === record.device);
+  const gone = all.filter(
+    (record) => ownerless.has(record) && !own.includes(record) && !wasSpreadBeside(record),
+  );
   const ofGone = inherited({ tx, heir, own, gone, replaced });
   return [...own, ...ofGone, ...foldersOfTwins(tx, heir, replaced)];
 }
@@ -103,8 +107,7 @@ function recordsOfNew(
  */
 function foldersOfTwins(tx: ReadTx, heir: Service, replaced: Replaced): readonly MountRecord[] {
   const { spec } = heir;
-  const mustSpread = isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas;
-  if (hasOneTask(spec) || mustSpread || !waitsForHome(spec, clusterWaits(tx))) return [];
+  if (hasOneTask(spec) || !waitsForHome(spec, clusterWaits(tx))) return [];
   const isTwin = (other: Service): boolean =>
     stackOf(other.spec) === stackOf(spec) && twinKeyOf(other) === twinKeyOf(heir);
   return writtenBy(heir)

@@ -20,7 +20,7 @@ import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import { overlap, parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
 import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isMountFailure } from "../../../shared/domain/volumes/mount-failure.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
@@ -316,8 +316,21 @@ export function noteRemoval(tx: WriteTx, service: Service): void {
     .map((storage) => newRecord(service, storage, { state: "split" }));
   const kept = tx.level >= 8 ? recordsWithFirstValues : impliedRecords;
   if (service.spec.Labels?.[STACK_LABEL])
-    writeRecords(tx, undone, [...kept(tx, service), ...splits]);
+    writeRecords(tx, undone, [...kept(tx, service), ...splits, ...spreadFolders(tx, service)]);
   else writeRecords(tx, own, []);
+}
+
+/**
+ * Several tasks get no home for a plain folder, and so imply no record. Without one, their service
+ * would come back as the rename of another service that has written the same path beside it.
+ */
+function spreadFolders(tx: ReadTx, service: Service): readonly MountRecord[] {
+  if (hasOneTask(service.spec) || !hasOwnData(service)) return [];
+  const known = ownRecords(tx, service).map(({ device }) => device);
+  return writtenBy(service)
+    .filter((storage) => isUntied(tx, storage) && !known.includes(storage.device))
+    .filter(({ device }) => [...tx.all("volumeHome")].some(({ id }) => shownName(id) === device))
+    .map((storage) => newRecord(service, storage, { state: "spread" }));
 }
 
 /**

@@ -15,15 +15,8 @@ import { isOnEveryNode, isTiedVolume } from "../home.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow, clusterWaits, waitsForHome } from "../policy.ts";
 import { tieFactsOf, trackedVolumesOf } from "../ties.ts";
-import { isInheritedFolder } from "./inherited-folders.ts";
-import {
-  hasOwnData,
-  hasSeveralWriters,
-  newRecord,
-  ownRecords,
-  reaches,
-  usedHomeOf,
-} from "./records.ts";
+import { inheritedRecordOf } from "./inherited-folders.ts";
+import { hasOwnData, hasSeveralWriters, newRecord, ownRecords, usedHomeOf } from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
 import { maySplit } from "./splits.ts";
 import { databaseServedBy } from "./twins.ts";
@@ -152,16 +145,11 @@ function followedFolder(tx: ReadTx, service: Service, { device }: Storage): Comm
 function inheritedFolder(
   tx: ReadTx,
   service: Service,
-  { device, local }: Storage,
+  place: Storage,
   earlier: readonly MountRecord[],
 ): CommonData | undefined {
-  const inherited = earlier.find(
-    (one) =>
-      isInheritedFolder(one, service.spec.Name) &&
-      one.device === device &&
-      reaches(tx, service, one),
-  );
+  const inherited = inheritedRecordOf(tx, service, place, earlier);
   const home = inherited && usedHomeOf(tx, inherited);
   if (!inherited || !home || isOnEveryNode(home)) return undefined;
-  return { home, isPlainFolder: local?.folder?.isPlain === true, inherited };
+  return { home, isPlainFolder: place.local?.folder?.isPlain === true, inherited };
 }

@@ -9,10 +9,10 @@ import type {
   VolumeHome,
 } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
-import { storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt, isReachable } from "../home.ts";
+import { storagesByHome } from "./inherited-folders.ts";
 import { NO_LISTS, type VolumeLists } from "./lists.ts";
 import {
   exists,
@@ -133,7 +133,7 @@ export function listedChange(
 export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {
   if (!hasOwnData(service)) return [];
   const nodeOf = (id: NodeId) => tx.get("node", id);
-  return storagesOf(service).flatMap((storage) => {
+  return storagesByHome(tx, service, ownRecords(tx, service)).flatMap((storage) => {
     const home = splitHomeOf(tx, service, storage);
     if (home === undefined) return [];
     if (recordsIn(tx, service, "split").some(({ name }) => name === storage.name)) return [];
