@@ -16,7 +16,7 @@ export interface Facts {
   readonly foreignDeployer?: GitRepository | undefined;
   readonly otherFiles?: { last: readonly string[]; now: readonly string[] } | undefined;
   readonly namesakes?: readonly Namesake[];
-  /** The project's own stack, if it has a service that the file calls as `stack` is called. */
+  /** The project's own stack, if it is deployed, and its file has a service called `stack`. */
   readonly stackOfService?: string;
   /** `deploy` is the command that sends the files. */
   readonly stale?: readonly { service: string; verb: string; targets: string; deploy: string }[];
@@ -114,13 +114,13 @@ const ASKING: readonly Omit<Rule<Facts>, "verdict">[] = [
   {
     id: "service-as-stack",
     protects: "a project's data and jobs",
-    finds: "start a second stack that has the name of a deployed service, as `skep up web` would",
+    finds: "start a second stack that has the name of a project's service, as `skep up web` would",
     instead: "`skep up` without an argument, or with `-p`",
     check: ({ stack = "", stackOfService }) =>
       listOf(stackOfService).map((own) => ({
         kind: "stack",
         name: stack,
-        text: `${stack} is a service of the stack ${own}, but the argument names a stack. All services would run a second time, without their data`,
+        text: `${stack} is a service of the project ${own}, but the argument names a stack. All services would run a second time, without their data`,
         ahead: `Leave the argument out: a deploy replaces only what has changed. For a second stack, write -p ${stack}`,
       })),
   },

@@ -340,9 +340,13 @@ test.for(PROJECT_RULES)("$id $verdict, and no other yes passes it", async ({ id,
   expect(await stoppedBy(change, [id])).toEqual(verdict === "asks" ? [] : [id]);
 });
 
-test("a stack may have the name of a service that its project has not deployed", async () => {
+test("a stack may have a service's name only while its project is not deployed", async () => {
   const { change, run, stoppedBy } = await sceneOf("service-as-stack");
   await run(skep("service rm blog_web"));
+  await run(skep("service create -d --name blog_db -l com.docker.stack.namespace=blog app:1"));
+  fakeCompose({ name: "blog", services: { web: { image: "app:1" }, db: { image: "app:1" } } });
+  expect(await stoppedBy(change)).toEqual(["service-as-stack"]);
+  await run(skep("service rm blog_db"));
   expect(await stoppedBy(change)).toEqual([]);
 });
 

@@ -12,6 +12,7 @@ import type { Facts } from "../../../api/project-rules.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { CliError } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
+import { fullName } from "../../../project/convert/scope.ts";
 import { servicesCalled } from "../../../project/names/project-names.ts";
 import { readProject } from "../../../project/names/read-project-driver.ts";
 import { isOtherRepository } from "../../../project/read/git-driver.ts";
@@ -83,11 +84,11 @@ export async function meantServiceFacts(
     return undefined;
   });
   if (own === undefined) return {};
-  const [service] = servicesCalled(own, project.name);
+  // The named service may be new in the file, so any of the file's services counts.
+  const names = Object.keys(own.services ?? {}).map((key) => fullName(own, key));
   const deployed = await listMembers(context, "service", own.name);
-  return deployed.some(({ Spec }) => Spec.Name === service?.name)
-    ? { stackOfService: own.name }
-    : {};
+  const isDeployed = deployed.some(({ Spec }) => names.includes(Spec.Name ?? ""));
+  return isDeployed ? { stackOfService: own.name } : {};
 }
 
 function isLinkInto(folder: string, other: string): boolean {
