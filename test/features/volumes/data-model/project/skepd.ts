@@ -58,6 +58,7 @@ export class Skepd {
     if (image !== undefined) return { Config: configOf(decodeURIComponent(image)) };
     if (path === "/info") return { Swarm: { NodeID: manager.nodeId } };
     if (path === "/volumes") return engineAnswer(manager, path);
+    if (path === "/skep/v1/images/missing") return [];
     if (path === "/skep/v1/path") return this.#look(new URLSearchParams(query).get("path") ?? "");
     if (path.startsWith("/skep/v1/plans"))
       return this.#cluster.holdClock(this.#manager(url, options));
