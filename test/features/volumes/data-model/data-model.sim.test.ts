@@ -283,6 +283,14 @@ test("the problem of left data ends when a person deletes them, also under a new
   expect(counts.slice(-2)).toEqual([1, 0]);
 });
 
+test("a database keeps its data when its node is retired", async () => {
+  const acted: string[] = [];
+  const onActed = ({ action }): void => void acted.push(action);
+  const failure = await play(parseSequence("up-volume: retire b, drain b, up"), { onActed });
+  expect(failure && formatFailure(failure)).toBeUndefined();
+  expect(acted).toEqual(["retire", "up"]);
+});
+
 test.each(Array.from({ length: 16 }, (_, at) => at + 1))(
   "no data are lost in the sequence of seed %i",
   async (seed) => {

@@ -65,7 +65,9 @@ export const ACTIONS = {
     await update("--constraint-rm");
   },
   drain: ({ operator, host, pick }) => {
-    if (host === operator.cluster.manager) return;
+    const { cluster } = operator;
+    const isNode = cluster.nodes().some(({ id }) => id === host.nodeId);
+    if (host === cluster.manager || !isNode) return;
     const state = pick(["drain", "active"]);
     return operator.type(`skep node update --availability ${state} ${operator.nameOf(host)}`);
   },
