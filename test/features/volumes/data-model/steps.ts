@@ -66,7 +66,7 @@ export const ACTIONS = {
   },
   drain: ({ operator, host, pick }) => {
     const { cluster } = operator;
-    const isNode = cluster.nodes().some(({ id }) => id === host.nodeId);
+    const isNode = cluster.nodes().some((node) => node.description?.hostname === host.name);
     if (host === cluster.manager || !isNode) return;
     const state = pick(["drain", "active"]);
     return operator.type(`skep node update --availability ${state} ${operator.nameOf(host)}`);
