@@ -1,7 +1,12 @@
 /** An operator who edits a Compose file, and deploys it with any client. */
 import { isDeepStrictEqual } from "node:util";
 import type { ApiService, ApiTask } from "../../../../../shared/domain/api/api-types.ts";
-import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
+import {
+  firstNameOf,
+  isEngineName,
+  isLasting,
+} from "../../../../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf, withMounts } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { checkAlarm, isAtRest } from "../alarms.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
@@ -211,7 +216,7 @@ export class Developer extends Operator {
     const before = await specs();
     const outcome = await command(saysYes);
     const after = await specs();
-    if (outcome.exitCode !== 0 && !isDeepStrictEqual(before, after)) {
+    if (outcome.exitCode !== 0 && !isDeepStrictEqual(before, withoutAdopted(after, before))) {
       const { ledger } = this.cluster;
       if (isWhole) ledger.violate("consent", "a refused command changes a service", outcome.text);
       else this.note("the client has pruned before the refusal");
@@ -281,4 +286,21 @@ export class Developer extends Operator {
 
 function hasAcceptingLabel({ Spec }: Pick<ApiService, "Spec">): boolean {
   return ACCEPTING_LABELS.some(([name, value]) => Spec.Labels?.[name] === value);
+}
+
+type Specs = readonly Pick<ApiService, "ID" | "Spec">[];
+
+/** Skep adopts a task's anonymous volume whenever it learns of the first write, also during a command. */
+function withoutAdopted(after: Specs, before: Specs): Specs {
+  return after.map(({ ID, Spec }) => {
+    const earlier = before.find((one) => one.ID === ID)?.Spec ?? {};
+    const isAdopted = (mount) =>
+      isLasting(mount) &&
+      isEngineName(firstNameOf(mount)) &&
+      !mountsOf(earlier).some(({ Target }) => Target === mount.Target);
+    const kept = mountsOf(Spec).filter((mount) => !isAdopted(mount));
+    const rest = withMounts(Spec, kept);
+    const isSame = isDeepStrictEqual(rest, withMounts(earlier, mountsOf(earlier)));
+    return { ID, Spec: isSame ? earlier : Spec };
+  });
 }
