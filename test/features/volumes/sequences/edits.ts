@@ -80,7 +80,12 @@ export const EDITS: Sequences = {
       assert.equal(await stage.sql("rename_postgres", "select count(*) from written"), "200");
       await isGreen(stage);
 
-      const twin = ["--mount", `source=rename_data,target=${PGDATA}`, "--restart-condition", "none"];
+      const twin = [
+        "--mount",
+        `source=rename_data,target=${PGDATA}`,
+        "--restart-condition",
+        "none",
+      ];
       const create = ["service", "create", "-d", "--no-resolve-image", "--name", "twin"];
       const said = await refused(stage.manager.docker(...create, ...twin, "pg"));
       assert.match(said, /rename_postgres writes the volume rename_data too/);
