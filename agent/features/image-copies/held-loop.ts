@@ -156,6 +156,9 @@ export class HeldImages {
     if (found === undefined) return undefined;
     for (const { held } of this.#records.values())
       if (held.id === found.Id && (held.isLocal || held.digests.length > 0)) return held;
+    // The tag gets its record only when a task has started.
+    const tagged = await this.describe(image);
+    if (tagged?.isLocal && tagged.id === found.Id) return tagged;
     return withDigests(found.Id, digestsOf(found, image).slice(0, MAX_LIST_ITEMS));
   }
 

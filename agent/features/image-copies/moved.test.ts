@@ -21,7 +21,12 @@ const RAN = { id: OLD.Id, digests: [hash("a")], via: [] };
 const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }];
 
 /** @param registry its images, the tag's first */
-async function nodeWith({ registry = [NEW, OLD], answerTo = () => ({ held: RAN }), worker = {} }) {
+async function nodeWith({
+  registry = [NEW, OLD],
+  answerTo = () => ({ held: RAN }),
+  worker = {},
+  origin = "pulled",
+}) {
   const [engine, reports, end] = [new Map(), new Map(), new AbortController()];
   onTestFinished(() => end.abort());
   const client = {
@@ -53,7 +58,8 @@ async function nodeWith({ registry = [NEW, OLD], answerTo = () => ({ held: RAN }
     runtime: { pull: (image) => puller.ensure({ image }, end.signal) },
     worker,
   };
-  const held = new HeldImages(node, { dataRoot: await tempFolder(), kept: [] }, client);
+  const report = async () => ({ record: { image: { origin } } });
+  const held = new HeldImages(node, { dataRoot: await tempFolder(), kept: [], report }, client);
   const receive = async ({ id }, name) =>
     engine.set(name, { ...(id === OLD.Id ? OLD : NEW), RepoTags: [name] });
   const fetcher = new ImageFetcher(node, held, { receive });
@@ -130,6 +136,13 @@ test("a replica whose container was pruned gets its image, by the id or the dige
 test("a moved replica runs under the tag's name while the tag has not moved", async () => {
   const { prepare } = await nodeWith({ registry: [OLD] });
   expect(await prepare({ movedTaskId: "t2" })).toEqual({ name: TAG, imageId: OLD.Id });
+});
+
+test("an image that was built on its node counts as such before its first task starts", async () => {
+  const { engine, held } = await nodeWith({ origin: "built" });
+  engine.set(TAG, OLD).set(OLD.Id, OLD).set(NEW.Id, NEW);
+  expect(await held.identify(OLD.Id, TAG)).toMatchObject({ id: OLD.Id, isLocal: true });
+  expect(await held.identify(NEW.Id, TAG)).toMatchObject({ id: NEW.Id, isLocal: false });
 });
 
 test("another task asks the leader nothing", async () => {
