@@ -11,7 +11,7 @@ import { poll } from "../../base/poll.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
 import { fullServiceName } from "../../project/names/named-services.ts";
-import { act } from "../../waiting/service-action.ts";
+import { act, actOnEach } from "../../waiting/service-action.ts";
 
 const COLUMNS = { Name: "NAME", Schedule: "SCHEDULE", NextRun: "NEXT RUN", LastRun: "LAST RUN" };
 const RUN_COLUMNS = { Due: "DUE", Started: "STARTED", Took: "TOOK", Result: "RESULT" };
@@ -54,12 +54,7 @@ export function registerCron(program: Command, context: CliContext): void {
       .command(verb)
       .description(what)
       .argument("<service...>")
-      .action(async (names: string[]) => {
-        for (const name of names)
-          await act(context, await fullServiceName(context, name), `${verb}-schedule`, {
-            detach: true,
-          });
-      });
+      .action((names: string[]) => actOnEach(context, names, `${verb}-schedule`, { detach: true }));
   }
 }
 
