@@ -7,7 +7,7 @@ import { overlap, parseFolderName, shownName } from "../../shared/domain/volumes
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { ReadTx } from "../store/types.ts";
-import { currentHome } from "./current-home.ts";
+import { currentHome, isLive } from "./current-home.ts";
 import { binds, hasRun, isAt, isOnEveryNode, isTiedVolume } from "./home.ts";
 import { needsHome, waitsForHome } from "./policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "./ties.ts";
@@ -99,12 +99,18 @@ function alike(view: VolumeView, task: Task): readonly string[] {
   return names.length === 0 || waitsForOwnHome(view, task) ? [] : names.sort();
 }
 
-/** For 0.7.0: it spread a renamed service's replicas, which then wrote their own nodes' folders. */
+/**
+ * For 0.7.0: it spread a renamed service's replicas, which then wrote their own nodes' folders.
+ * A task that is over and older than the home's last change may have run at an earlier home.
+ */
 function hasSpread(view: VolumeView, folder: string, inherited: string): boolean {
   const home = view.homes.get(inherited);
-  const isAway = ({ nodeId }: Task): boolean =>
-    !!home && !!view.nodeOf(nodeId) && !isAt(home, nodeId, view.nodeOf);
-  return view.usesOf(folder).some(({ task }) => hasRun(task) && isAway(task));
+  if (home === undefined) return false;
+  return view
+    .usesOf(folder)
+    .map(({ task }) => task)
+    .filter((task) => hasRun(task) && (isLive(task) || task.meta.createdMs > home.meta.updatedMs))
+    .some(({ nodeId }) => !!view.nodeOf(nodeId) && !isAt(home, nodeId, view.nodeOf));
 }
 
 function waitsForOwnHome(view: VolumeView, task: Task): boolean {

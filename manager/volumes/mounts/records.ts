@@ -20,7 +20,7 @@ import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { overlap, parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
+import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isMountFailure } from "../../../shared/domain/volumes/mount-failure.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
@@ -36,6 +36,7 @@ import {
   writtenBy,
 } from "../../../shared/domain/volumes/storage.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
+import { mountersNear } from "../../store/mounters.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { firstValuesOf } from "../first-values.ts";
@@ -315,8 +316,13 @@ export function noteRemoval(tx: WriteTx, service: Service): void {
     .filter((storage) => hasOwnData(service) && isSplitByTasks(tx, service, storage))
     .map((storage) => newRecord(service, storage, { state: "split" }));
   const kept = tx.level >= 8 ? recordsWithFirstValues : impliedRecords;
-  if (service.spec.Labels?.[STACK_LABEL])
-    writeRecords(tx, undone, [...kept(tx, service), ...splits, ...spreadFolders(tx, service)]);
+  const stack = service.spec.Labels?.[STACK_LABEL];
+  if (stack)
+    writeRecords(tx, undone, [
+      ...kept(tx, service),
+      ...splits,
+      ...spreadFolders(tx, service, stack),
+    ]);
   else writeRecords(tx, own, []);
 }
 
@@ -324,12 +330,18 @@ export function noteRemoval(tx: WriteTx, service: Service): void {
  * Several tasks get no home for a plain folder, and so imply no record. Without one, their service
  * would come back as the rename of another service that has written the same path beside it.
  */
-function spreadFolders(tx: ReadTx, service: Service): readonly MountRecord[] {
+function spreadFolders(tx: ReadTx, service: Service, stack: string): readonly MountRecord[] {
   if (hasOneTask(service.spec) || !hasOwnData(service)) return [];
+  if (!tx.by("task", "service", service.id).some(hadMounts)) return [];
   const known = ownRecords(tx, service).map(({ device }) => device);
+  const isWrittenInStack = (storage: Storage): boolean =>
+    mountersNear(tx, storage)
+      .flatMap((other) => impliedRecords(tx, other))
+      .concat(tx.by("mountRecord", "stack", stack))
+      .some((one) => one.stack === stack && one.state === "kept" && one.device === storage.device);
   return writtenBy(service)
     .filter((storage) => isUntied(tx, storage) && !known.includes(storage.device))
-    .filter(({ device }) => [...tx.all("volumeHome")].some(({ id }) => shownName(id) === device))
+    .filter(isWrittenInStack)
     .map((storage) => newRecord(service, storage, { state: "spread" }));
 }
 

@@ -2,9 +2,11 @@
 
 import { expect, test } from "vitest";
 import { removeService } from "../../../manager/control/service-writes.ts";
+import { useFolders } from "../../../manager/features/volumes/actions.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { withId, writeRecords } from "../../../manager/volumes/mounts/records.ts";
 import { acceptData, splitsOf } from "../../../manager/volumes/mounts/separated.ts";
+import { reviewed } from "../../lib/review.ts";
 import { on } from "../../lib/volume-cases.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import { FolderCluster, NODES, PATH } from "./folder-cluster.ts";
@@ -130,4 +132,40 @@ test.each([
   await cluster.create("web", web);
   await cluster.run();
   expect(cluster.nodesOf("web")).toEqual(NODES.filter((id) => id !== first));
+});
+
+test("replicas follow the old name's folder to the node that `skep volume use` names", async () => {
+  const { cluster, first } = await withData();
+  await remove(cluster, "db");
+  await cluster.create("pg", mounting([BIND], shared));
+  await cluster.run();
+  await cluster.powerOff(first);
+  const next = NODES.find((id) => id !== first);
+  cluster.fill(next);
+  await cluster.store.update((tx) =>
+    reviewed(tx, cluster.context, (own) => useFolders(tx, [PATH], tx.get("node", next), own)),
+  );
+  await cluster.run(40);
+  expect(cluster.nodesOf("pg")).toEqual([next, next]);
+});
+
+test("replicas that never ran beside db are its rename when they come back", async () => {
+  const { cluster, first } = await withData();
+  const role = inStack({ role: "web", "skep.volume": "shared" });
+  await cluster.create("web", mounting([BIND], { ...role, ...on("nowhere"), ...TWO }));
+  await cluster.run();
+  for (const name of ["web", "db"]) await remove(cluster, name);
+  await cluster.run();
+  await cluster.create("web", mounting([BIND], { ...role, ...TWO }));
+  await cluster.run();
+  expect(cluster.nodesOf("web")).toEqual([first, first]);
+});
+
+test("replicas leave no record for a path that only another stack writes", async () => {
+  const { cluster } = await withData();
+  const Labels = { "com.docker.stack.namespace": "blog", role: "web" };
+  await cluster.create("web", mounting([BIND], { Labels, ...TWO }));
+  await cluster.run();
+  await remove(cluster, "web");
+  expect(cluster.store.view((tx) => tx.by("mountRecord", "stack", "blog"))).toEqual([]);
 });
