@@ -38,10 +38,10 @@ function emptied(stored: ServiceSpec, spec: ServiceSpec): readonly Omit<Harm, "n
     if (was === "" || was === value || after.get(`${name}_FILE`)) return [];
     if (value === "" ? !namesCredential(name) : !emptiesPart(was, value)) return [];
     const text = `the variable ${name} of ${Name} would lose its password, key or token`;
-    const check = "Check that the deploy's variables are set. To empty it on purpose, run first:";
+    const check = "Check that the deploy's variables are set. To empty it on purpose, first run";
     const ahead = {
-      skep: `${check} ${sh`skep service update --env-rm ${name} ${Name}`}`,
-      docker: `${check} ${sh`docker service update --env-rm ${name} ${Name}`}`,
+      skep: `${check} \`${sh`skep service update --env-rm ${name} ${Name}`}\``,
+      docker: `${check} \`${sh`docker service update --env-rm ${name} ${Name}`}\``,
     };
     return { text, ahead };
   });

@@ -68,7 +68,7 @@ async function dockerWithoutVariables(stage: Stage): Promise<void> {
   assert.doesNotMatch(refusal, /s3cret|KEYBOARD/);
   assert.equal(await stage.exec("stock_db", "echo $DB_PASSWORD"), "s3cret");
   await ok(stackDeploy("PW=s3cret"));
-  const [, advised = ""] = /run first: `?docker ([^`\n]+)/.exec(refusal) ?? [];
+  const [, advised = ""] = /first run `docker ([^`]+)`/.exec(refusal) ?? [];
   await ok(manager.docker(...advised.split(" ")));
   await ok(stackDeploy());
 }
