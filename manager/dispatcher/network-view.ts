@@ -73,6 +73,8 @@ export class NetworkView {
   readonly #shared = new SharedAddresses(this.#tasks, this.#nodes);
   /** Of tasks that are about to stop. */
   readonly #drains = new Map<TaskId, Confirmation>();
+  /** Edges with requests to a task. One in reserve has left its site long before its drain. */
+  readonly #holders = new SetMap<TaskId, NetworkCursor>();
   /** Keys that may not have reached all peers. */
   readonly #announcements = new Map<NodeId, Confirmation>();
   readonly #cursors = new Map<NodeId, NetworkCursor>();
@@ -153,17 +155,24 @@ export class NetworkView {
   close(cursor: NetworkCursor): void {
     if (this.#cursors.get(cursor.nodeId) === cursor) this.#cursors.delete(cursor.nodeId);
     this.#audience.leave(cursor);
-    for (const drain of this.#drains.values()) drain.release(cursor);
+    for (const id of this.#holders.keys()) this.#release(id, cursor);
     cursor.close();
   }
 
   /** Only an edge may hold a task's stop, because no other node may delay another node's task. */
   acknowledge(cursor: NetworkCursor, { version, held, released }: NetworkAck): void {
     const node = this.#nodes.get(cursor.nodeId);
-    if (node !== undefined && isEdge(node))
-      for (const id of held) this.#drains.get(id)?.hold(cursor);
-    for (const id of released) this.#drains.get(id)?.release(cursor);
+    for (const id of node !== undefined && isEdge(node) ? held : NONE) {
+      if (this.#tasks.has(id)) this.#holders.add(id, cursor);
+      this.#drains.get(id)?.hold(cursor);
+    }
+    for (const id of released) this.#release(id, cursor);
     cursor.ack(version);
+  }
+
+  #release(id: TaskId, cursor: NetworkCursor): void {
+    this.#holders.remove(id, cursor);
+    this.#drains.get(id)?.release(cursor);
   }
 
   rowsOf(networkHost: string): NetworkRows {
@@ -296,6 +305,7 @@ export class NetworkView {
 
   #noteDrain(id: TaskId, task: Task | undefined): void {
     const known = this.#drains.get(id);
+    if (task === undefined) for (const one of this.#holders.get(id)) this.#holders.remove(id, one);
     if (task === undefined || !isLeaving(task)) {
       this.#drains.delete(id);
       return;
@@ -305,6 +315,7 @@ export class NetworkView {
       this.#cursors.get(task.nodeId)?.drained(id);
     });
     this.#drains.set(id, drain);
+    for (const cursor of this.#holders.get(id)) drain.hold(cursor);
     const cursors = task.networks.flatMap(({ networkId }) => [
       ...this.#audience.cursorsOn(networkId, "member", memberIdOf(id, networkId)),
     ]);

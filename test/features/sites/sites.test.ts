@@ -292,7 +292,7 @@ describe("the nodes' view of a site", () => {
 
 describe("a leaving task's stop signal", () => {
   /** The task runs on b, and c is on the ingress network too. */
-  async function leaving() {
+  async function leaving(earlyHolder = "") {
     const TaskTemplate = { Placement: { Constraints: ["node.id==b"] } };
     const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
     const { cluster } = await serving(site(1, undefined, { TaskTemplate, EndpointSpec }));
@@ -310,7 +310,7 @@ describe("a leaving task's stop signal", () => {
       }
       return isDrained;
     };
-    exchange();
+    exchange(earlyHolder);
     const after = { ...task, desiredState: "shutdown" };
     view.note({ table: "task", kind: "update", before: task, after });
     view.sweep(0);
@@ -320,6 +320,11 @@ describe("a leaving task's stop signal", () => {
   test("waits until the edge releases it", async () => {
     const { task, exchange } = await leaving();
     expect([exchange("a"), exchange(), exchange("", [task.id])]).toEqual([false, false, true]);
+  });
+
+  test("waits for a hold from before, when the task went into reserve", async () => {
+    const { task, exchange } = await leaving("a");
+    expect([exchange(), exchange("", [task.id])]).toEqual([false, true]);
   });
 
   test("waits 30 s at most", async () => {
