@@ -48,7 +48,8 @@ const CURVES: Readonly<Record<string, Curve>> = {
     counts: { 90: [7, 8, 9], 239: [2] },
   },
   noise: {
-    load: (s, random) => (s < 20 ? 0.2 : 2.2 * (1 + random / 4)),
+    // Four replicas would be within the tolerance up to 2.2 cores.
+    load: (s, random) => (s < 20 ? 0.2 : 2.35 * (1 + random / 4)),
     turns: 0,
     counts: { 60: [5, 6], 239: [5, 6] },
   },
