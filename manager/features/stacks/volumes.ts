@@ -128,9 +128,10 @@ function rowsOf(scene: Scene, name: string): readonly StackVolume[] {
   const uses = usesOf(scene, name);
   const mounts = uses.filter(({ service }) => isOwn(scene, service)).map(({ mount }) => mount);
   const others = uses.filter(({ service }) => !isOwn(scene, service));
-  const isExternal =
-    scene.external.includes(name) ||
-    mounts.some(({ VolumeOptions }) => VolumeOptions?.Labels?.[STACK_LABEL] !== stack);
+  // The lasting mounts of a service from the docker CLI have no stack's label.
+  const isForeign = (mount: Mount): boolean =>
+    (mount.VolumeOptions?.Labels?.[STACK_LABEL] ?? (isLasting(mount) && stack)) !== stack;
+  const isExternal = scene.external.includes(name) || mounts.some(isForeign);
   const reason = [
     (parseFolderName(name) !== undefined || isFolderVolume(name)) && "it is a folder",
     isExternal && "it is external",
