@@ -10,7 +10,8 @@ import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { HOSTS_NEED, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
-import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { startWithOldWorker } from "../lib/mixed-cluster.ts";
+import { LAST_RELEASE, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 90_000;
@@ -185,14 +186,10 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable(LAST_RELEASE))(
     let skep: Folder;
 
     beforeAll(async () => {
-      hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
+      hosts = await startWithOldWorker({ count: 3, engine: ["docker-28", "docker-28", "none"] });
       const [manager, old] = hosts.nodes;
-      await old.stop();
-      old.program = await releaseProgram(LAST_RELEASE);
-      await old.start();
       for (const host of [manager, old])
         buildTestImages(host.engineAddress, findCommand("busybox"));
-      await hosts.init();
       skep = new Folder(manager, "shop", "skep");
       const create = ["service", "create", "-d", "--no-resolve-image", "--replicas=0"];
       for (const [at, image] of [BUSYBOX_IMAGE, BUSYBOX_IMAGE, "host"].entries()) {

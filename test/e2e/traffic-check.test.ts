@@ -1,10 +1,11 @@
 /** Only the tasks that pass their traffic check get connections, also through a node of the last release. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
-import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { HOSTS_NEED, type Host, type Hosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
-import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { startWithOldWorker } from "../lib/mixed-cluster.ts";
+import { LAST_RELEASE, releaseUnavailable } from "../lib/release.ts";
 
 const WAIT_MS = 60_000;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--stop-signal", "SIGKILL"];
@@ -19,13 +20,9 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
   let old: Host;
 
   beforeAll(async () => {
-    hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
+    hosts = await startWithOldWorker({ count: 3, engine: ["docker-28", "docker-28", "none"] });
     [manager, old] = [hosts.first, hosts.node(1)];
-    await old.stop();
-    old.program = await releaseProgram(LAST_RELEASE);
-    await old.start();
     for (const { engineAddress } of [manager, old]) buildTestImages(engineAddress);
-    await hosts.init();
     await manager.dockerOk("network", "create", "-d", "overlay", "--internal", "back");
   }, 600_000);
   afterAll(() => hosts?.stop());
