@@ -48,7 +48,8 @@ export const APPS: Readonly<Record<Library, App>> = {
   },
   rq: {
     queues: "rq:high,rq:default",
-    worker: "rq worker --url redis://queue --with-scheduler high default",
+    worker:
+      "rq worker --url redis://queue --with-scheduler --maintenance-interval 10 --worker-ttl 25 high default",
     producer: "python3 rq_app.py",
     windowSeconds: 3,
     canPause: true,
