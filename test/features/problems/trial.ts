@@ -20,6 +20,7 @@ export async function runTrial(
   const name = troubles.map((one) => one.name).join(", ");
   const { messages } = world.receiver;
   await allIsWell(world);
+  await eventually("the last trouble's end is told", WAIT_MS, () => !messages.at(-1)?.open);
   const earlier = messages.length;
   const told = (what: "started" | "ended") =>
     messages.slice(earlier).flatMap((message) => message[what].map(({ id }) => id));

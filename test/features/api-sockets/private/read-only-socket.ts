@@ -63,9 +63,10 @@ async function checkClient(stage: Stage, service: string, host: Host): Promise<v
     new RegExp(`^${id} .*_web\\..*iB`, "m"),
   );
   await host.engine("exec", id, "echo", SECRET);
+  // Podman stops reading its old events at the time of --until.
   const reads = [
     ...["info", "version", "ps --no-trunc", `inspect ${id}`, "images", "network ls", "volume ls"],
-    ...[`image inspect ${WEB_IMAGE}`, "events --since 0 --until $(($(date +%s) + 1))"],
+    ...[`image inspect ${WEB_IMAGE}`, "events --since 0 --until $(($(date +%s) + 4))"],
   ];
   const shown = await run(reads.map((words) => `docker ${words} || echo FAILED`).join("; "));
   // Docker names the event `exec_start`, and Podman `exec`.
