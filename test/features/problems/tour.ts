@@ -36,6 +36,8 @@ export async function takeTour(world: TroubleWorld): Promise<void> {
       pauseMs,
     }) as const;
   try {
+    // Else the missing backup would be the headline of every picture.
+    await world.update("shop_db", "--label-add=skep.backup=none");
     await deployBlog(world);
     await visitor.during([visits("/", 2, 100), visits("/?status=500", 1, 4_000)], async () => {
       await world.page.waitForTimeout(PHASE_MS);
