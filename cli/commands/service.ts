@@ -22,14 +22,8 @@ import { changedServiceSpec, newServiceSpec, textsOf } from "../flags/apply-flag
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
-import {
-  act,
-  actOnEach,
-  getService,
-  settle,
-  type WaitOptions,
-  withWait,
-} from "../waiting/service-action.ts";
+import { actOnEach } from "../project/names/act-on-each.ts";
+import { act, getService, settle, type WaitOptions, withWait } from "../waiting/service-action.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerServiceScale } from "./scale.ts";
 import { registerHistory } from "./service-history.ts";

@@ -2,7 +2,8 @@
 import type { Command } from "commander";
 import { withAccept } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
-import { actOnEach, type WaitOptions, withWait } from "../waiting/service-action.ts";
+import { actOnEach } from "../project/names/act-on-each.ts";
+import { type WaitOptions, withWait } from "../waiting/service-action.ts";
 
 const DECISIONS = {
   promote: "Update the remaining tasks after a canary",

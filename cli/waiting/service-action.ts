@@ -5,7 +5,6 @@ import type { ServiceActionArguments } from "../../shared/contract/services.ts";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { type GuardOptions, guarded } from "../api/guard-driver.ts";
 import { type CliContext, parsed, warn } from "../context/context.ts";
-import { fullServiceName } from "../project/names/named-services.ts";
 import { waitUntilConverged } from "./converge.ts";
 
 export interface WaitOptions extends GuardOptions {
@@ -47,18 +46,6 @@ export async function act(
     action === "resume-update" && before.UpdateStatus?.State === "rollback_paused";
   const goesBack = resumesRollback || ["rollback", "abort-update"].includes(action);
   await settle(context, before, options, goesBack ? "rollback" : "action");
-}
-
-/** Acts on each service in turn. A name may be one of this folder's Compose file. */
-export async function actOnEach(
-  context: CliContext,
-  names: readonly string[],
-  action: string,
-  options: WaitOptions,
-  body?: ServiceActionArguments,
-): Promise<void> {
-  for (const name of names)
-    await act(context, await fullServiceName(context, name), action, options, body);
 }
 
 export function getService(context: CliContext, name: string): Promise<ApiService> {

@@ -7,7 +7,8 @@ import { withAccept } from "../../api/guard-driver.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { parseCount } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
-import { actOnEach, type WaitOptions, withWait } from "../../waiting/service-action.ts";
+import { actOnEach } from "../../project/names/act-on-each.ts";
+import { type WaitOptions, withWait } from "../../waiting/service-action.ts";
 
 const COLUMNS = {
   Name: "NAME",

@@ -10,8 +10,9 @@ import { type OutputOptions, type OutputRow, renderRows } from "../../base/outpu
 import { poll } from "../../base/poll.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
+import { actOnEach } from "../../project/names/act-on-each.ts";
 import { fullServiceName } from "../../project/names/named-services.ts";
-import { act, actOnEach } from "../../waiting/service-action.ts";
+import { act } from "../../waiting/service-action.ts";
 
 const COLUMNS = { Name: "NAME", Schedule: "SCHEDULE", NextRun: "NEXT RUN", LastRun: "LAST RUN" };
 const RUN_COLUMNS = { Due: "DUE", Started: "STARTED", Took: "TOOK", Result: "RESULT" };
