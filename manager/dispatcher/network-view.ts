@@ -27,6 +27,7 @@ import { ClosedIngress } from "./closed-ingress.ts";
 import { ConfinedTasks } from "./confined-tasks.ts";
 import { Confirmation } from "./confirmation.ts";
 import { DataAddresses } from "./data-addresses.ts";
+import { Drains } from "./drains.ts";
 import { MemberNames } from "./member-names.ts";
 import { NetworkAudience } from "./network-audience.ts";
 import { NetworkCursor, type NetworkRows, type RowKind } from "./network-cursor.ts";
@@ -52,13 +53,6 @@ import { isStandby, restsReserve, ServingTasks } from "./serving-tasks.ts";
 import { SharedAddresses } from "./shared-addresses.ts";
 
 const NONE: readonly never[] = [];
-/**
- * Less than an agent waits for permission to stop. Dead agents are down after 3 s, but one without
- * CPU time may still send connections.
- */
-const DRAIN_MS = 20_000;
-/** All agents find a new leader within this time. */
-const BLIND_MS = 2_000;
 const ANNOUNCEMENT_MS = 60_000;
 
 export class NetworkView {
@@ -71,10 +65,7 @@ export class NetworkView {
   readonly #names = new MemberNames();
   readonly #serving = new ServingTasks();
   readonly #shared = new SharedAddresses(this.#tasks, this.#nodes);
-  /** Of tasks that are about to stop. */
-  readonly #drains = new Map<TaskId, Confirmation>();
-  /** Edges with requests to a task. One in reserve has left its site long before its drain. */
-  readonly #holders = new SetMap<TaskId, NetworkCursor>();
+  readonly #drains = new Drains();
   /** Keys that may not have reached all peers. */
   readonly #announcements = new Map<NodeId, Confirmation>();
   readonly #cursors = new Map<NodeId, NetworkCursor>();
@@ -91,6 +82,7 @@ export class NetworkView {
 
   load(tx: ReadTx, now: Instant = Number.POSITIVE_INFINITY): void {
     this.#loading = true;
+    this.#drains.awaitAgents();
     this.confined.load(tx);
     for (const cluster of tx.all("cluster")) this.#putCluster(cluster);
     tx.each("network", (network) => this.#putNetwork(network.id, network));
@@ -137,7 +129,7 @@ export class NetworkView {
     const cursor = new NetworkCursor(nodeId, wake);
     this.#cursors.set(nodeId, cursor);
     this.#audience.enter(cursor, networkHostOf(this.#nodes.get(nodeId)));
-    for (const [taskId, drain] of this.#drains) {
+    for (const [taskId, drain] of this.#drains.all) {
       if (!drain.done) this.#ask(cursor, taskId, drain);
       else if (this.#tasks.get(taskId)?.nodeId === nodeId) cursor.drained(taskId);
     }
@@ -155,24 +147,17 @@ export class NetworkView {
   close(cursor: NetworkCursor): void {
     if (this.#cursors.get(cursor.nodeId) === cursor) this.#cursors.delete(cursor.nodeId);
     this.#audience.leave(cursor);
-    for (const id of this.#holders.keys()) this.#release(id, cursor);
+    this.#drains.releaseAll(cursor);
     cursor.close();
   }
 
   /** Only an edge may hold a task's stop, because no other node may delay another node's task. */
   acknowledge(cursor: NetworkCursor, { version, held, released }: NetworkAck): void {
     const node = this.#nodes.get(cursor.nodeId);
-    for (const id of node !== undefined && isEdge(node) ? held : NONE) {
-      if (this.#tasks.has(id)) this.#holders.add(id, cursor);
-      this.#drains.get(id)?.hold(cursor);
-    }
-    for (const id of released) this.#release(id, cursor);
+    if (node !== undefined && isEdge(node))
+      for (const id of held) if (this.#tasks.has(id)) this.#drains.hold(id, cursor);
+    for (const id of released) this.#drains.release(id, cursor);
     cursor.ack(version);
-  }
-
-  #release(id: TaskId, cursor: NetworkCursor): void {
-    this.#holders.remove(id, cursor);
-    this.#drains.get(id)?.release(cursor);
   }
 
   rowsOf(networkHost: string): NetworkRows {
@@ -217,15 +202,16 @@ export class NetworkView {
   }
 
   sweep(now: Instant): void {
-    for (const all of [this.#drains, this.#announcements, this.#cursors]) {
+    const leadingSince = Math.min(this.#leadingSince, now);
+    this.#leadingSince = leadingSince;
+    this.#drains.sweep(now, leadingSince);
+    for (const all of [this.#announcements, this.#cursors]) {
       for (const one of all.values()) one.sweep(now);
     }
     for (const { id, wasAdmitted } of this.#edges.sweep(now)) {
       this.#placeEdge(id);
       if (wasAdmitted) this.#notePeer(id, this.#nodes.get(id));
     }
-    const leadingSince = Math.min(this.#leadingSince, now);
-    this.#leadingSince = leadingSince;
     const context = { nodes: this.#nodes, now, leadingSince, waitsForVolumes: this.#volumesWait };
     const overdue = this.#overdue.sweep(
       (nodeId) => [...this.#tasksByNode.get(nodeId)].flatMap((id) => this.#tasks.get(id) ?? []),
@@ -304,18 +290,14 @@ export class NetworkView {
   }
 
   #noteDrain(id: TaskId, task: Task | undefined): void {
-    const known = this.#drains.get(id);
-    if (task === undefined) for (const one of this.#holders.get(id)) this.#holders.remove(id, one);
-    if (task === undefined || !isLeaving(task)) {
-      this.#drains.delete(id);
-      return;
-    }
-    if (known !== undefined) return;
-    const drain = new Confirmation(DRAIN_MS, this.#loading ? BLIND_MS : 0, () => {
-      this.#cursors.get(task.nodeId)?.drained(id);
-    });
-    this.#drains.set(id, drain);
-    for (const cursor of this.#holders.get(id)) drain.hold(cursor);
+    if (task === undefined) this.#drains.forget(id);
+    else if (!isLeaving(task)) this.#drains.cancel(id);
+    else if (!this.#drains.all.has(id)) this.#beginDrain(task);
+  }
+
+  #beginDrain(task: Task): void {
+    const { id } = task;
+    const drain = this.#drains.begin(id, () => this.#cursors.get(task.nodeId)?.drained(id));
     const cursors = task.networks.flatMap(({ networkId }) => [
       ...this.#audience.cursorsOn(networkId, "member", memberIdOf(id, networkId)),
     ]);

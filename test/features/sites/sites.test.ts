@@ -292,7 +292,7 @@ describe("the nodes' view of a site", () => {
 
 describe("a leaving task's stop signal", () => {
   /** The task runs on b, and c is on the ingress network too. */
-  async function leaving(earlyHolder = "") {
+  async function leaving({ earlyHolder = "", leadsMs = 2_000 } = {}) {
     const TaskTemplate = { Placement: { Constraints: ["node.id==b"] } };
     const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
     const { cluster } = await serving(site(1, undefined, { TaskTemplate, EndpointSpec }));
@@ -311,6 +311,7 @@ describe("a leaving task's stop signal", () => {
       return isDrained;
     };
     exchange(earlyHolder);
+    for (const now of [-leadsMs, 0]) view.sweep(now);
     const after = { ...task, desiredState: "shutdown" };
     view.note({ table: "task", kind: "update", before: task, after });
     view.sweep(0);
@@ -323,7 +324,14 @@ describe("a leaving task's stop signal", () => {
   });
 
   test("waits for a hold from before, when the task went into reserve", async () => {
-    const { task, exchange } = await leaving("a");
+    const { task, exchange } = await leaving({ earlyHolder: "a" });
+    expect([exchange(), exchange("", [task.id])]).toEqual([false, true]);
+  });
+
+  test("waits for the hold of an edge that has yet to find a new leader", async () => {
+    const { view, task, exchange } = await leaving({ leadsMs: 500 });
+    expect([exchange(), exchange("a")]).toEqual([false, false]);
+    view.sweep(2_000);
     expect([exchange(), exchange("", [task.id])]).toEqual([false, true]);
   });
 
