@@ -69,12 +69,15 @@ test("only what the stack has created, and nothing else mounts, may be deleted",
   });
 });
 
-test("an anonymous volume that Skep keeps for a service of the docker CLI is the stack's", async () => {
-  const Source = "a".repeat(64);
-  const VolumeOptions = { Labels: { "skep.lasting": "image" } };
-  const db = mounting("db", [{ Type: "volume", Source, Target: "/data", VolumeOptions }]);
-  expect(await verdicts([db], { [Source]: undefined })).toEqual({ [Source]: "deleted" });
-});
+test.each(["skep.lasting", "skep.migrate.kept"])(
+  "an anonymous volume that Skep mounts with %s is the stack's",
+  async (label) => {
+    const Source = "a".repeat(64);
+    const VolumeOptions = { Labels: { [label]: "image" } };
+    const db = mounting("db", [{ Type: "volume", Source, Target: "/data", VolumeOptions }]);
+    expect(await verdicts([db], { [Source]: undefined })).toEqual({ [Source]: "deleted" });
+  },
+);
 
 test("after the services are gone, the labels and the file tell", async () => {
   const held = { s_db: "s", s_media: "s", s_found: undefined, other: undefined, s_swarms: "s" };

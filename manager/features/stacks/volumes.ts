@@ -12,7 +12,7 @@ import type { Mount } from "../../../shared/domain/spec.ts";
 import { isFolderVolume } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
 import { isEngineName, isLasting } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
+import { isKept, mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
@@ -36,6 +36,8 @@ interface Scene {
   readonly view: VolumeView;
   readonly copies: CopiesLoop | undefined;
   readonly services: readonly Service[];
+  /** The anonymous volumes that Skep keeps for the stack's removed services. They have no labels. */
+  readonly recorded: readonly string[];
   readonly stack: string;
   readonly declared: readonly string[];
   readonly external: readonly string[];
@@ -76,8 +78,15 @@ function unlistedNodes(tx: ReadTx, stack: string): readonly string[] {
   return [...tx.all("node")].flatMap((node) => (canAnswer(node) ? [] : hostnameOf(node))).sort();
 }
 
-function stackVolumes(tx: ReadTx, given: Omit<Scene, "view" | "services">): readonly StackVolume[] {
-  const scene = { ...given, view: VolumeView.of(tx), services: [...tx.all("service")] };
+function stackVolumes(
+  tx: ReadTx,
+  given: Omit<Scene, "view" | "services" | "recorded">,
+): readonly StackVolume[] {
+  const recorded = tx
+    .by("mountRecord", "stack", given.stack)
+    .filter(({ state, origin, name }) => state === "kept" && origin && isEngineName(name))
+    .map(({ name }) => name);
+  const scene = { ...given, recorded, view: VolumeView.of(tx), services: [...tx.all("service")] };
   const { view, copies, stack, declared, external } = scene;
   const own = scene.services.filter((service) => isOwn(scene, service));
   const labelled = [...(copies?.holdings.values() ?? [])].flatMap((held) =>
@@ -89,6 +98,7 @@ function stackVolumes(tx: ReadTx, given: Omit<Scene, "view" | "services">): read
     ),
     ...own.flatMap(({ spec }) => mountsOf(spec).flatMap((mount) => plainNameOf(mount) ?? [])),
     ...labelled.map(([name]) => name),
+    ...recorded,
     ...declared,
     ...external,
   ]);
@@ -123,14 +133,18 @@ function usesOf({ view, services }: Scene, name: string): readonly Use[] {
   });
 }
 
+/** Skep has added the mount to keep an anonymous volume, perhaps without its stack's label. */
+function isSkepsOwn(mount: Mount): boolean {
+  return isLasting(mount) || isKept(mount);
+}
+
 function rowsOf(scene: Scene, name: string): readonly StackVolume[] {
   const { view, copies, stack } = scene;
   const uses = usesOf(scene, name);
   const mounts = uses.filter(({ service }) => isOwn(scene, service)).map(({ mount }) => mount);
   const others = uses.filter(({ service }) => !isOwn(scene, service));
-  // The lasting mounts of a service from the docker CLI have no stack's label.
   const isForeign = (mount: Mount): boolean =>
-    (mount.VolumeOptions?.Labels?.[STACK_LABEL] ?? (isLasting(mount) && stack)) !== stack;
+    (mount.VolumeOptions?.Labels?.[STACK_LABEL] ?? (isSkepsOwn(mount) && stack)) !== stack;
   const isExternal = scene.external.includes(name) || mounts.some(isForeign);
   const reason = [
     (parseFolderName(name) !== undefined || isFolderVolume(name)) && "it is a folder",
@@ -167,7 +181,7 @@ export function keptFor(MountedBy: readonly string[]): Pick<StackVolume, "Kept" 
 
 /** @param mounts the stack's own mounts of the volume */
 function judge(
-  { view, copies, stack, declared }: Scene,
+  { view, copies, stack, declared, recorded }: Scene,
   name: string,
   { nodeId, hostname }: Place,
   mounts: readonly Mount[],
@@ -179,7 +193,7 @@ function judge(
   if (found === undefined)
     return { Kept: `${hostname} has not listed its volumes`, IsOutOfReach: true };
   // The engine made this one for a task, without labels.
-  const isAnonymous = isEngineName(name) && mounts.some(isLasting);
+  const isAnonymous = recorded.includes(name) || (isEngineName(name) && mounts.some(isSkepsOwn));
   const isNamed = mounts.length > 0 || declared.includes(name);
   // A Docker Swarm on the same engine gives its stack's volumes the same label, but not Skep's mark.
   const isLabelled = found.stack === stack && (isNamed || isMarked(found.identity));
