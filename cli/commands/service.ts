@@ -22,7 +22,7 @@ import { changedServiceSpec, newServiceSpec, textsOf } from "../flags/apply-flag
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
-import { actOnEach } from "../project/names/act-on-each.ts";
+import { fullServiceName } from "../project/names/named-services.ts";
 import { act, getService, settle, type WaitOptions, withWait } from "../waiting/service-action.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerServiceScale } from "./scale.ts";
@@ -78,7 +78,10 @@ export function registerService(program: Command, context: CliContext): void {
     .command("accept-data")
     .description("Accept that services run without their earlier data. Nothing is deleted")
     .argument("<service...>")
-    .action((names: string[]) => actOnEach(context, names, "accept-data", { detach: true }));
+    .action(async (names: string[]) => {
+      for (const name of names)
+        await act(context, await fullServiceName(context, name), "accept-data", { detach: true });
+    });
   registerHistory(service, context);
   withGuards(withWait(service.command("restart")))
     .description("Replace all tasks, by the update policy")

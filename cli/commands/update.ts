@@ -2,8 +2,8 @@
 import type { Command } from "commander";
 import { withAccept } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
-import { actOnEach } from "../project/names/act-on-each.ts";
-import { type WaitOptions, withWait } from "../waiting/service-action.ts";
+import { fullServiceName } from "../project/names/named-services.ts";
+import { act, type WaitOptions, withWait } from "../waiting/service-action.ts";
 
 const DECISIONS = {
   promote: "Update the remaining tasks after a canary",
@@ -16,13 +16,19 @@ export function registerUpdate(program: Command, context: CliContext): void {
   for (const [name, help] of Object.entries(DECISIONS)) {
     withAccept(withWait(update.command(name).description(help)))
       .argument("<service...>")
-      .action((names: string[], options: WaitOptions) =>
-        actOnEach(context, names, `${name}-update`, options),
-      );
+      .action(async (names: string[], options: WaitOptions) => {
+        for (const service of names)
+          await act(context, await fullServiceName(context, service), `${name}-update`, options);
+      });
   }
   update
     .command("pause")
     .description("Replace no further tasks until resume or abort")
     .argument("<service...>")
-    .action((names: string[]) => actOnEach(context, names, "pause-update", { detach: true }));
+    .action(async (names: string[]) => {
+      for (const service of names)
+        await act(context, await fullServiceName(context, service), "pause-update", {
+          detach: true,
+        });
+    });
 }

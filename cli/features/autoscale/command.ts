@@ -7,8 +7,8 @@ import { withAccept } from "../../api/guard-driver.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { parseCount } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
-import { actOnEach } from "../../project/names/act-on-each.ts";
-import { type WaitOptions, withWait } from "../../waiting/service-action.ts";
+import { fullServiceName } from "../../project/names/named-services.ts";
+import { act, type WaitOptions, withWait } from "../../waiting/service-action.ts";
 
 const COLUMNS = {
   Name: "NAME",
@@ -33,12 +33,15 @@ export function registerAutoscale(program: Command, context: CliContext): void {
     .argument("[replicas]", "The default is the present count")
     .action(async (name: string, replicas: string | undefined, options: WaitOptions) => {
       const body = replicas === undefined ? {} : { Replicas: parseCount(replicas, "replicas") };
-      await actOnEach(context, [name], "pin", options, body);
+      await act(context, await fullServiceName(context, name), "pin", options, body);
     });
   withAccept(withWait(group.command("unpin")))
     .description("Let the count follow the load again")
     .argument("<service...>")
-    .action((names: string[], options: WaitOptions) => actOnEach(context, names, "unpin", options));
+    .action(async (names: string[], options: WaitOptions) => {
+      for (const name of names)
+        await act(context, await fullServiceName(context, name), "unpin", options);
+    });
 }
 
 function scaleRow({

@@ -10,7 +10,6 @@ import { type OutputOptions, type OutputRow, renderRows } from "../../base/outpu
 import { poll } from "../../base/poll.ts";
 import { formatAgo } from "../../base/units.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
-import { actOnEach } from "../../project/names/act-on-each.ts";
 import { fullServiceName } from "../../project/names/named-services.ts";
 import { act } from "../../waiting/service-action.ts";
 
@@ -55,7 +54,12 @@ export function registerCron(program: Command, context: CliContext): void {
       .command(verb)
       .description(what)
       .argument("<service...>")
-      .action((names: string[]) => actOnEach(context, names, `${verb}-schedule`, { detach: true }));
+      .action(async (names: string[]) => {
+        for (const name of names)
+          await act(context, await fullServiceName(context, name), `${verb}-schedule`, {
+            detach: true,
+          });
+      });
   }
 }
 
