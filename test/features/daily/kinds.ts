@@ -94,6 +94,6 @@ export const anonymous: Step = async ({ project }) => {
   assert.match(await side.sh("skep down -y"), /Kept volume [0-9a-f]{64} on host-\d\n/);
   await side.sh("skep up -d");
   assert.deepEqual(await exec("db", "cat /data/note"), { output: "kept" });
-  await side.sh("skep down -y");
+  await side.sh("skep stop --discard-anon-volumes web && skep down -y");
   assert.match(await side.sh("skep down -v -y"), /Deleted volume [0-9a-f]{64}/);
 };

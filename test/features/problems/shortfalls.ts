@@ -90,10 +90,13 @@ const LOST_VOLUME: Trouble = {
     await deploy(world, "ledger", services);
     await world.exec("ledger_db", home, "echo 42 > /data/rows");
     await world.manager.skepOk("volume", "backup", "ledger_data");
+    // Without a service that mounts the volume, its removal would mean a fresh start.
+    await world.manager.skepOk("stop", "ledger");
+    await eventually("the volume is removed", WAIT_MS, async () => {
+      await home.engine("container", "prune", "--force");
+      return home.engine("volume", "rm", "ledger_data");
+    });
     await world.docker("stack", "rm", "ledger");
-    await eventually("the volume is removed", WAIT_MS, () =>
-      home.engine("volume", "rm", "ledger_data"),
-    );
     const begun = performance.now();
     const { code, output } = await world.up("ledger", services);
     expect(performance.now() - begun, output).toBeLessThan(STALL_MS / 2);
