@@ -139,3 +139,15 @@ test("refuses a body above the limit", async () => {
   expect(await readText(await client.send(GET), { maxBytes: 5, tooLong })).toBe("12345");
   await expect(readText(await client.send(GET), { maxBytes: 4, tooLong })).rejects.toThrow("long");
 });
+
+test("an abort ends an answer that has arrived whole, also if its reader pauses it", async () => {
+  const { address } = await serve((_, response) => response.end("unread"));
+  const client = new DockerClient({ address, connections: "reused" });
+  const end = new AbortController();
+  const answer = await client.send({ ...GET, signal: end.signal });
+  await expect.poll(() => answer.complete).toBe(true);
+  const { socket } = answer;
+  end.abort();
+  answer.pause();
+  await expect.poll(() => [answer.destroyed, socket.destroyed]).toEqual([true, true]);
+});

@@ -1,4 +1,5 @@
 /** Sends requests to a server of the Docker API: an engine, skepd or a manager. */
+import { addAbortListener } from "node:events";
 import {
   type Agent,
   type ClientRequest,
@@ -121,8 +122,9 @@ export class DockerClient {
       outgoing.on("timeout", () => outgoing.destroy(new SilenceError(timeoutMs)));
     }
     let isAnswered = false;
-    outgoing.once("response", () => {
+    outgoing.once("response", (answer) => {
       isAnswered = true;
+      if (signal !== undefined) endWith(signal, answer);
     });
     // A connection can fail again after its answer began, so the listener stays.
     outgoing.on("error", (error: NodeJS.ErrnoException) => {
@@ -136,6 +138,17 @@ export class DockerClient {
     if (body instanceof Readable) pipeBody(body, outgoing);
     else outgoing.end(body);
   }
+}
+
+/**
+ * On an abort, Node discards the rest of an answer that has arrived whole, and keeps its connection.
+ * A pipe that ends just then pauses the answer, and both would stay for ever.
+ */
+function endWith(signal: AbortSignal, answer: IncomingMessage): void {
+  const listener = addAbortListener(signal, () => {
+    if (answer.complete) answer.destroy();
+  });
+  answer.once("close", () => listener[Symbol.dispose]());
 }
 
 function encodeBody({ document, body, headers }: ApiRequest): {
