@@ -141,12 +141,12 @@ export class DockerClient {
 }
 
 /**
- * On an abort, Node discards the rest of an answer that has arrived whole, and keeps its connection.
- * A pipe that ends just then pauses the answer, and both would stay for ever.
+ * On an abort, Node discards the unread rest of an answer that has arrived whole, and keeps its
+ * connection. A pipe that ends just then pauses the answer, and both would stay for ever.
  */
 function endWith(signal: AbortSignal, answer: IncomingMessage): void {
   const listener = addAbortListener(signal, () => {
-    if (answer.complete) answer.destroy();
+    if (answer.complete && answer.readableLength > 0) answer.destroy();
   });
   answer.once("close", () => listener[Symbol.dispose]());
 }
